@@ -17,9 +17,9 @@ from queue import SimpleQueue
 sys.path.insert(0, str(Path(__file__).resolve().parent / "microsservicos"))
 
 from comum.banco import entrar, ler_todos, ocupar, recomecar
-from comum.loja import CENARIOS, Opcoes
-from comum.tela import RAIZ, comando, dizer, ler_linhas, recusar, variavel
-from comum.veredito import estado, veredito
+from comum.pedido import CENARIOS, Opcoes
+from comum.terminal import RAIZ, comando, dizer, ler_linhas, recusar, variavel
+from comum.invariantes import estado, veredito
 from coreografia import SERVICOS
 from rabbitmq import AMQPError, apagar_filas
 from servico import tabelas

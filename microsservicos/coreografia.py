@@ -13,8 +13,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cached_property
 
-from comum.loja import conferir
-from comum.tela import recusar
+from comum.pedido import conferir
+from comum.terminal import recusar
 
 EVENTOS = {  # na ordem em que podem acontecer. Tipo do evento: (quem publica, quem ouve)
     "pedido.criado": ("pedidos", ["estoque"]),

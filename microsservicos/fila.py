@@ -17,7 +17,7 @@ import threading
 from collections.abc import Iterable
 from queue import Empty, SimpleQueue
 
-from comum.tela import curto, dizer
+from comum.terminal import curto, dizer
 from coreografia import EVENTOS, SERVICOS, Evento, conferir_evento
 from pika import BasicProperties, Connection
 from pika.exceptions import AMQPError

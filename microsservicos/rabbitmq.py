@@ -1,6 +1,6 @@
 """O RabbitMQ da loja: usa o que já responde no endereço dela ou, se nenhum responder, liga um.
 
-Você pode pular este arquivo. O nó que ele liga é o `rabbitmq-server` instalado, com o usuário
+ O nó que ele liga é o `rabbitmq-server` instalado, com o usuário
 atual. O nó nasce vazio e morre junto com este programa, mesmo com `kill -9`. Pedidos publica de
 novo o que se perder. (Manual do RabbitMQ: "Configuration", "Networking".)
 """
@@ -15,8 +15,8 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from comum.loja import Opcoes
-from comum.tela import DO_LANCADOR, WINDOWS, dizer, ouvir_entrada, recusar, variavel
+from comum.pedido import Opcoes
+from comum.terminal import DO_LANCADOR, WINDOWS, dizer, ouvir_entrada, recusar, variavel
 from coreografia import SERVICOS
 
 try:

@@ -4,11 +4,11 @@ Ninguém escreve a história de uma saga: ela está nas respostas que os quatro 
 """
 
 from comum.banco import ler_todos
-from comum.loja import Opcoes, existe
-from comum.tela import comando, dizer
-from comum.veredito import mostrar_finais
+from comum.pedido import Opcoes, existe
+from comum.terminal import comando, dizer
+from comum.invariantes import mostrar_finais
 from coreografia import EVENTOS, Evento
-from desenho import RAIAS, setas
+from diagrama_saga import RAIAS, setas
 from servico import tabelas
 
 

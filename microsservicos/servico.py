@@ -30,7 +30,7 @@ class Servico:
     def __init__(self, nome: str, ouve: dict[str, Callable], banco: sqlite3.Connection):
         self.nome, self.ouve, self.banco = nome, ouve, banco
 
-    def quatro_passos(self, fila) -> None:
+    def processar_lote(self, fila) -> None:
         """O caminho de um lote de eventos, quase sempre de um só. Quem chama é programa.py."""
 
         # 1. Receber: a fila guarda cada evento até o ack.

@@ -29,6 +29,6 @@ OUVE = {
 
 
 if __name__ == "__main__":
-    from programa import servir
+    from consumidor import servir
 
     servir("envio", TABELAS, OUVE, __doc__)

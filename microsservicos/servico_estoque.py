@@ -55,6 +55,6 @@ OUVE = {
 
 
 if __name__ == "__main__":
-    from programa import servir
+    from consumidor import servir
 
     servir("estoque", TABELAS, OUVE, __doc__)

@@ -47,6 +47,6 @@ OUVE = {
 
 
 if __name__ == "__main__":
-    from programa import servir
+    from consumidor import servir
 
     servir("pagamentos", TABELAS, OUVE, __doc__)

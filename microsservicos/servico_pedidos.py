@@ -8,7 +8,7 @@ Envia um pedido e continua ouvindo. Leia lado a lado com monolito/pedidos.py.
 """
 
 from comum.banco import transacao
-from comum.loja import Opcoes, com_id, dizer_repetidos, existe, pedidos_escolhidos
+from comum.pedido import Opcoes, com_id, dizer_repetidos, existe, pedidos_escolhidos
 from coreografia import Evento, novo_evento
 
 TABELAS = """
@@ -83,7 +83,7 @@ def abrir_sagas(servico, fila, abertas):
 
 
 def main():
-    from programa import abrir_servico, viver
+    from consumidor import abrir_servico, viver
 
     opcoes = Opcoes(__doc__, com_pedidos=True, com_passo=True)
     opcoes.add_argument("--sem-pedido", action="store_true", help="só ouve")

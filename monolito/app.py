@@ -7,17 +7,20 @@ pedido passa pela confirmação em duas fases (2PC), que é `conduzir`, em coord
 import sys
 from pathlib import Path
 
+# Daquela pasta, o monolito só usa o pacote comum/.
+sys.path.append(str(Path(__file__).resolve().parents[1] / "microsservicos"))
+
 import envio
 import estoque
 import pagamentos
 import participante
 import pedidos
 from comum.banco import abrir, ler_todos, ocupar, recomecar
-from comum.loja import Opcoes, com_id, dizer_repetidos, existe, pedidos_escolhidos
-from comum.tela import POUCOS, dizer, num_terminal
-from comum.veredito import estado, mostrar_finais, veredito
+from comum.pedido import Opcoes, com_id, dizer_repetidos, existe, pedidos_escolhidos
+from comum.terminal import POUCOS, dizer, num_terminal
+from comum.invariantes import estado, mostrar_finais, veredito
 from coordenador import Log, conduzir, em_duvida, recuperar
-from palco import LogNoPalco, Palco, ParticipanteNoPalco
+from diagrama_2pc import LogNoPalco, Palco, ParticipanteNoPalco
 from participante import Participante
 
 # Cada dono é um arquivo desta pasta: estoque.TABELAS é a variável TABELAS de estoque.py. O

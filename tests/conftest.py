@@ -29,7 +29,7 @@ import pika
 import rabbitmq
 from comum.banco import nome_da_loja
 
-# Os testes param direito com o Ctrl-C, que comum.tela tirou, e com o SIGTERM, o "parar" do VS Code.
+# Os testes param direito com o Ctrl-C, que comum.terminal tirou, e com o SIGTERM, o "parar" do VS Code.
 for sinal in signal.SIGINT, signal.SIGTERM:
     signal.signal(sinal, signal.default_int_handler)
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # cada processo compilaria tudo outra vez

@@ -10,11 +10,11 @@ from types import ModuleType
 import pytest
 
 import coordenador
-from comum.escada import ANA, CARLA, Codigo, pior
-from comum.loja import CENARIOS
+from degraus import ANA, CARLA, Codigo, pior
+from comum.pedido import CENARIOS
 from conftest import WINDOWS, copiar_projeto, editar, fingir, pedido
-from ensaio_2pc import EnsaioDa2PC
-from ensaio_da_saga import EnsaioDaSaga
+from verificador.modelo_2pc import EnsaioDa2PC
+from verificador.modelo_saga import EnsaioDaSaga
 from servico import Servico
 
 QUEBRAM = {  # pasta: para cada degrau, o que aparece antes da morte, se há uma, e o estrago
@@ -74,14 +74,14 @@ def test_sem_o_conserto_o_degrau_se_estraga_de_novo(loja, ala, numero, certo, er
 
 def test_um_degrau_que_um_aluno_conserta_diz_que_nada_se_estraga(loja):
     so_as_novas = "    respostas = [nova for nova in respostas if not nova.repete]\n"
-    editar(loja, "microsservicos/degraus.py", so_as_novas, "")
-    assert "Pode morrer em qualquer linha" in loja.rodar("microsservicos/degraus.py 4")
+    editar(loja, "tests/aula/degraus_saga.py", so_as_novas, "")
+    assert "Pode morrer em qualquer linha" in loja.rodar("tests/aula/degraus_saga.py 4")
 
 
 # --- o sexto: cada linha do código de verdade ---
 
 SEXTO = {"monolito": (Codigo(coordenador.conduzir, coordenador.recuperar), EnsaioDa2PC),
-         "microsservicos": (Codigo(Servico.quatro_passos, Servico.responder),
+         "microsservicos": (Codigo(Servico.processar_lote, Servico.responder),
                             lambda pedido, *funcoes: EnsaioDaSaga([pedido], *funcoes))}
 
 
@@ -97,7 +97,7 @@ def test_cada_linha_das_quatro_funcoes_faz_falta(loja, ala):
 
 def test_o_arquivo_que_se_editou_e_ensaiado_antes_da_pergunta(loja):
     editar(loja, "monolito/coordenador.py", '    log.decidir(pedido["id"])\n', "")
-    dito = loja.rodar("monolito/degraus.py 6", entrada="\n23 27\n27 36\n\n\n")
+    dito = loja.rodar("tests/aula/degraus_2pc.py 6", entrada="\n23 27\n27 36\n\n\n")
     assert re.search("já estraga algo:\n(.*\n)*.* e o pacote partiu.\n.*def conduzir", dito)
     assert "Digite um número da lista" in dito, "estão em blocos diferentes"
 
@@ -130,7 +130,7 @@ def test_a_2pc_com_uma_morte_antes_de_cada_gravacao_e_outra_vez_ao_recuperar():
     ("coordenador", "in reversed(participantes)", "in participantes")])  # Pedidos é o último
 def test_defeito_posto_na_2pc_e_achado(loja, arquivo, certo, errado):
     editar(loja, f"monolito/{arquivo}.py", certo, errado)
-    assert "o código que está no arquivo já estraga algo" in loja.rodar("monolito/degraus.py 6")
+    assert "o código que está no arquivo já estraga algo" in loja.rodar("tests/aula/degraus_2pc.py 6")
 
 
 LOTE, PUBLICA = "with transacao(self.banco):", "fila.publicar(respostas)"

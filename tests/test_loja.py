@@ -8,8 +8,8 @@ import pytest
 
 from app import TABELAS
 from comum.banco import ler_todos
-from comum.loja import conferir
-from comum.veredito import veredito
+from comum.pedido import conferir
+from comum.invariantes import veredito
 from conftest import (
     UM_DE_CADA, WINDOWS, copiar_projeto, editar, em_linhas, fingir, juntos, num_terminal, pedido)
 from coreografia import SERVICOS
@@ -117,7 +117,7 @@ DESMENTIDOS = [  # p-1 levou dois livros: (garantia, dono, o estrago, o que apar
 def test_o_veredito_acha_o_que_se_estraga_a_mao(loja, capsys, monkeypatch):
     loja.rodar(MONOLITO)
     loja.sql("monolito/estoque", "INSERT INTO reservas VALUES ('p-1', 'caneca', 0)")  # outro item
-    monkeypatch.setattr("comum.veredito.time.sleep", lambda _: None)
+    monkeypatch.setattr("comum.invariantes.time.sleep", lambda _: None)
     for garantia, dono, sql, linha in DESMENTIDOS:
         aqui = loja.outra(sql)
         shutil.copytree(loja.dados, aqui.dados)
@@ -130,7 +130,7 @@ def test_o_veredito_acha_o_que_se_estraga_a_mao(loja, capsys, monkeypatch):
 def test_o_veredito_olha_de_novo_com_pedidos_a_caminho(loja, monkeypatch):
     loja.rodar(MONOLITO)
     loja.sql("monolito/estoque", "UPDATE produtos SET quantidade = quantidade - 1")
-    monkeypatch.setattr("comum.veredito.time.sleep", lambda _: loja.sql(
+    monkeypatch.setattr("comum.invariantes.time.sleep", lambda _: loja.sql(
         "monolito/estoque", "UPDATE produtos SET quantidade = quantidade + 1"))
     assert veredito(ler_todos(loja.dados / "monolito", TABELAS), [])
 

@@ -56,7 +56,7 @@ def test_um_nome_mata_e_inicia_e_quem_errou_espera_que_o_corrijam(saga):
     for vezes, (errado, diz) in enumerate(ERROS.items(), 1):
         editar(saga, ESTOQUE, certo, errado)
         lancador.digitar("estoque", "^estoque parou. Corrija o problema e digite estoque", vezes)
-        assert lancador.disse(diz) and lancador.disse("in quatro_passos") == vezes
+        assert lancador.disse(diz) and lancador.disse("in processar_lote") == vezes
         editar(saga, ESTOQUE, errado, certo)
     assert "\nimprimi\nWARNING:root:avisei\n" in "\n".join(lancador.linhas), "na hora e em ordem"
     assert saga.sql("microsservicos/estoque", "SELECT * FROM reservas"), "nada daquilo valeu"

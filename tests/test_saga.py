@@ -101,7 +101,7 @@ def test_numa_loja_aberta_nenhuma_fila_perde_a_validade(saga):
     esperar(lambda: saga.mensagens("pagamentos") and saga.mensagens("estoque.mortas"), "as duas")
 
 
-FIDELIDADE, DELA = "microsservicos/servico_fidelidade.py", """from programa import servir
+FIDELIDADE, DELA = "microsservicos/servico_fidelidade.py", """from consumidor import servir
 servir("fidelidade", "", {
     "envio.despachado": lambda banco, pedido: ("pontos.creditados", pedido)}, "Fidelidade")"""
 

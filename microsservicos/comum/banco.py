@@ -1,4 +1,4 @@
-"""Um arquivo SQLite para cada dono. Você pode pular este arquivo.
+"""Um arquivo SQLite para cada dono.
 
 Uma gravação forçada só termina quando já está no disco. Uma comum também resiste à morte do
 programa, mas pode sumir numa queda de energia, até que uma forçada, no mesmo arquivo, leve as duas
@@ -15,7 +15,7 @@ from functools import lru_cache
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from comum.tela import comando, dizer, recusar, variavel
+from comum.terminal import comando, dizer, recusar, variavel
 
 _TRAVAS: list[sqlite3.Connection] = []  # abertas até o processo morrer
 

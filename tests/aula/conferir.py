@@ -15,11 +15,11 @@ from unittest.mock import patch
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "microsservicos"))
 
 from comum.banco import abrir
-from comum.escada import ANA, contar
-from comum.tela import DADOS, RAIZ, dizer, recusar
+from degraus import ANA, contar
+from comum.terminal import DADOS, RAIZ, dizer, recusar
 from coreografia import EVENTOS, SERVICOS, Evento
 from desistir import desistencia
-from ensaio_da_saga import EnsaioDaSaga, Fila
+from verificador.modelo_saga import EnsaioDaSaga, Fila
 from servico import Servico, tabelas
 
 MORTE, PROVA = DADOS / "morte", DADOS / "prova"  # as pastas do exercício 2 e dos dois últimos

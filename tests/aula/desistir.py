@@ -10,9 +10,9 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "microsservicos"))
 
 from comum.banco import abrir, nome_da_loja
-from comum.tela import DADOS, dizer
+from comum.terminal import DADOS, dizer
 from coreografia import Evento
-from desenho import setas
+from diagrama_saga import setas
 from pika import BasicProperties
 from rabbitmq import conectar
 from servico import Servico, tabelas

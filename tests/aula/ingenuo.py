@@ -8,9 +8,9 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "microsservicos"))
 
-from comum.loja import Opcoes
+from comum.pedido import Opcoes
 from coreografia import Evento
-from programa import abrir_servico, viver
+from consumidor import abrir_servico, viver
 from servico_estoque import OUVE, TABELAS
 
 TIRAR = "UPDATE produtos SET quantidade = quantidade - :quantidade WHERE produto = :produto"
@@ -28,5 +28,5 @@ def atender(servico, fila):
 if __name__ == "__main__":
     escolha = Opcoes(__doc__, com_passo=True).parse_args()
     servico = abrir_servico("estoque", TABELAS, OUVE, escolha)
-    servico.quatro_passos = lambda fila: atender(servico, fila)
+    servico.processar_lote = lambda fila: atender(servico, fila)
     viver(servico, escolha)

@@ -1,4 +1,4 @@
-"""A tela e o teclado. Você pode pular este arquivo.
+"""A tela e o teclado.
 
 Tudo cabe em 79 colunas, e a cor nunca diz nada sozinha.
 """

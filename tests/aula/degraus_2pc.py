@@ -7,10 +7,11 @@ propósito, estraga o quarto. Leia as funções, mude uma e rode de novo. Só os
     participante.paciencia = 30    quantos segundos ele espera pela decisão antes de desistir
 """
 
+import caminhos  # noqa: F401
 import coordenador
 from comum.banco import transacao
-from comum.escada import ANA, CARLA, Codigo, Degrau, que_linha, subir
-from ensaio_2pc import EnsaioDa2PC
+from degraus import ANA, CARLA, Codigo, Degrau, que_linha, subir
+from verificador.modelo_2pc import EnsaioDa2PC
 
 
 def um_commit(pedido, participantes, banco):

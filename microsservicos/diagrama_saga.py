@@ -1,4 +1,4 @@
-"""O que a turma vê de um serviço, e onde ele para e espera. Você pode pular este arquivo.
+"""O que a turma vê de um serviço, e onde ele para e espera.
 
 Quem chama `um_a_um` é programa.py: cada evento é publicado um instante depois de ser desenhado.
 """
@@ -7,7 +7,7 @@ import threading
 from collections import Counter
 from collections.abc import Iterator
 
-from comum.tela import DO_LANCADOR, POUCOS, Raias, curto, dizer
+from comum.terminal import DO_LANCADOR, POUCOS, Raias, curto, dizer
 from coreografia import EVENTOS, SERVICOS, Evento
 
 RAIAS = Raias(SERVICOS, marca="░")

@@ -1,6 +1,6 @@
 """A vida de um serviço: entra no RabbitMQ e trabalha; se a conexão cai, entra de novo.
 
-Você pode pular este arquivo.
+
 """
 
 import time
@@ -10,10 +10,10 @@ from typing import NoReturn
 
 import rabbitmq  # antes de fila.py, porque diz o que fazer se faltar o pika
 from comum.banco import abrir, entrar, nome_da_loja
-from comum.loja import Opcoes
-from comum.tela import DO_LANCADOR, dizer, ouvir_entrada
+from comum.pedido import Opcoes
+from comum.terminal import DO_LANCADOR, dizer, ouvir_entrada
 from coreografia import Evento, conferir_servico
-from desenho import Desenho
+from diagrama_saga import Desenho
 from fila import VALIDADE, AMQPError, Fila
 from servico import TABELAS, Servico
 
@@ -67,7 +67,7 @@ def viver(servico: Servico, escolha: Namespace,
                     if abrir_sagas:
                         abertas = abrir_sagas(servico, fila, abertas)
                     if fila.esperar():
-                        servico.quatro_passos(fila)
+                        servico.processar_lote(fila)
                     elif time.monotonic() - usadas_em > VALIDADE / 24:
                         rabbitmq.usar_filas(fila.canal, loja)
                         usadas_em = time.monotonic()

@@ -1,4 +1,4 @@
-"""O que é um estado da 2PC e o que pode acontecer depois dele. Você pode pular este arquivo.
+"""O que é um estado da 2PC e o que pode acontecer depois dele.
 
 O coordenador conduz um pedido e pode morrer antes de cada gravação. Quando volta, ele recupera e
 pode morrer de novo. Se a energia também cair, o que não foi forçado ao disco pode sumir. A busca
@@ -13,8 +13,8 @@ from typing import NamedTuple
 
 import coordenador
 from app import DONOS, TABELAS
-from comum.ensaio import Ensaio, Historia, Passo, abrir
-from palco import LogNoPalco, Palco, ParticipanteNoPalco
+from verificador.busca import Ensaio, Historia, Passo, abrir
+from diagrama_2pc import LogNoPalco, Palco, ParticipanteNoPalco
 from participante import Recusa
 from pedidos import com_total
 

@@ -1,4 +1,4 @@
-"""O que é um estado da saga e o que pode acontecer depois dele. Você pode pular este arquivo.
+"""O que é um estado da saga e o que pode acontecer depois dele.
 
 Pode acontecer, quantas vezes for: alguém grava um pedido; um serviço dá os quatro passos, com um ou
 dois eventos da fila dele, em qualquer ordem; esse serviço morre antes de gravar, de publicar ou de
@@ -15,9 +15,9 @@ from itertools import permutations
 from typing import NamedTuple
 
 from comum.banco import transacao
-from comum.ensaio import Ensaio, Historia, Passo, abrir
+from verificador.busca import Ensaio, Historia, Passo, abrir
 from coreografia import EVENTOS, Evento
-from desenho import RAIAS, setas
+from diagrama_saga import RAIAS, setas
 from servico import LOTE, Servico, tabelas
 from servico_pedidos import abrir_sagas, registrar
 
@@ -99,15 +99,15 @@ class EnsaioDaSaga(Ensaio):
 
     ate_recomecar, cabecalho = "até Pedidos ser reiniciado", RAIAS.cabecalho
 
-    def __init__(self, pedidos: list[dict], quatro_passos: Callable = Servico.quatro_passos,
+    def __init__(self, pedidos: list[dict], processar_lote: Callable = Servico.processar_lote,
                  responder: Callable = Servico.responder, quem_manda: Callable | None = None,
                  com_falhas: bool = True, simples: bool = False):
-        super().__init__([quem_manda or quatro_passos, responder], "".join(tabelas().values()),
+        super().__init__([quem_manda or processar_lote, responder], "".join(tabelas().values()),
                          pedidos[-1])
         self.pedidos, self.quem_manda = pedidos, quem_manda
         self.com_falhas, self.simples = com_falhas, simples
         ensaiado = type("ServicoEnsaiado", (ServicoNoEnsaio,), {
-            "ensaio": self, "quatro_passos": quatro_passos, "responder": responder})
+            "ensaio": self, "processar_lote": processar_lote, "responder": responder})
         self.servicos = []
         for nome, sql in tabelas().items():
             if simples:
@@ -170,7 +170,7 @@ class EnsaioDaSaga(Ensaio):
             if servico.nome == "pedidos":
                 self.abertas = abrir_sagas(servico, self.fila, abertas)
             if self.fila.lote:
-                servico.quatro_passos(self.fila)
+                servico.processar_lote(self.fila)
 
         passos = []
         for lote in [lote for n in range(3) for lote in permutations(sorted(fila), n)]:

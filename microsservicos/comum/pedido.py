@@ -1,4 +1,4 @@
-"""Como um pedido chega à loja. Você pode pular este arquivo.
+"""Como um pedido chega à loja.
 
 Um pedido: {"id": "p-1", "cliente": "ana", "itens": [{"produto": "livro", "quantidade": 2}],
 "cep": "01310-100"}
@@ -10,7 +10,7 @@ import re
 import sqlite3
 from pathlib import Path
 
-from comum.tela import DADOS, LARGURA, curto, dizer, recusar
+from comum.terminal import DADOS, LARGURA, curto, dizer, recusar
 
 CENARIOS = {  # o cliente, o produto, a quantidade e o CEP
     "sucesso": ("ana", "livro", 2, "01310-100"),

@@ -1,4 +1,4 @@
-"""Os degraus na tela: a função, a pergunta e o que dá errado. Você pode pular este arquivo.
+"""Os degraus na tela: a função, a pergunta e o que dá errado.
 
 Quem acha as histórias é ensaio.py.
 """
@@ -14,8 +14,8 @@ from pathlib import Path
 from textwrap import fill
 from typing import NamedTuple
 
-from comum.ensaio import Ensaio, Historia
-from comum.tela import LARGURA, dizer
+from verificador.busca import Ensaio, Historia
+from comum.terminal import LARGURA, dizer
 
 ANA = {"id": "p-1", "cliente": "ana", "cep": "01310-100",
        "itens": [{"produto": "caneca", "quantidade": 2}]}

@@ -1,4 +1,4 @@
-"""O estado final e o veredito. Você pode pular este arquivo.
+"""O estado final e o veredito.
 
 Tudo vem dos quatro bancos, e de nenhum outro lugar. Aqui, `bancos` é o que `ler_todos` devolve.
 """
@@ -8,7 +8,7 @@ import sqlite3
 import time
 from collections import Counter
 
-from comum.tela import POUCOS, curto, dizer, reais
+from comum.terminal import POUCOS, curto, dizer, reais
 
 ESTADO = """SELECT json_object(
     'clientes', (SELECT json_group_object(cliente, saldo) FROM clientes),

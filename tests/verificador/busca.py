@@ -1,4 +1,4 @@
-"""Como achar a história que estraga uma função. Você pode pular este arquivo.
+"""Como achar a história que estraga uma função.
 
 A função roda de verdade, com os bancos na memória. A partir de cada estado da loja, a busca dá
 todos os passos possíveis, inteiros e com uma morte antes de cada gravação. Ela é em largura e
@@ -15,8 +15,8 @@ from inspect import currentframe, unwrap
 from traceback import walk_stack, walk_tb
 from typing import Any, NamedTuple
 
-from comum.tela import reais
-from comum.veredito import GARANTIAS
+from comum.terminal import reais
+from comum.invariantes import GARANTIAS
 
 EXPLICACOES = {  # um trecho do erro do Python: o que ele quer dizer aqui
     r"failed: (\w+)": "a tabela {} recusa a linha repetida",

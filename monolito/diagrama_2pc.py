@@ -1,4 +1,4 @@
-"""O que a turma vê da 2PC, e onde o programa para ou morre. Você pode pular este arquivo.
+"""O que a turma vê da 2PC, e onde o programa para ou morre.
 
 Os participantes e o log são os de verdade. Aqui, eles também mostram o que acabaram de fazer.
 """
@@ -7,7 +7,7 @@ import os
 from argparse import Namespace
 from queue import SimpleQueue
 
-from comum.tela import Raias, curto, dizer, ler_linhas, recusar
+from comum.terminal import Raias, curto, dizer, ler_linhas, recusar
 from coordenador import Log
 from participante import Participante, Recusa
 

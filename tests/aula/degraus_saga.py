@@ -1,4 +1,4 @@
-"""Por que quatro passos, e nesta ordem? São cinco degraus até `quatro_passos`, que é o sexto.
+"""Por que quatro passos, e nesta ordem? São cinco degraus até `processar_lote`, que é o sexto.
 
 Cada degrau conserta o anterior, e a morte que ele sofre mostra o que ainda falta. Leia as funções,
 mude uma e rode de novo. `servico.agir` faz o que o evento pede (reserva, cobra, despacha...) e
@@ -7,9 +7,10 @@ novo. Os dois estão em servico.py. Os degraus de 2 a 4 têm uma diferença: nas
 segunda linha do mesmo pedido toma o lugar da primeira, em vez de ser recusada.
 """
 
+import caminhos  # noqa: F401
 from comum.banco import transacao
-from comum.escada import ANA, Codigo, Degrau, que_linha, subir
-from ensaio_da_saga import EnsaioDaSaga
+from degraus import ANA, Codigo, Degrau, que_linha, subir
+from verificador.modelo_saga import EnsaioDaSaga
 from servico import Servico
 
 NOTEBOOKS = [{"produto": "notebook", "quantidade": 2}]  # todos os que há
@@ -82,8 +83,8 @@ DEGRAUS = [
 
 
 def sexto() -> None:
-    que_linha("quatro_passos e responder, de servico.py",
-              Codigo(Servico.quatro_passos, Servico.responder),
+    que_linha("processar_lote e responder, de servico.py",
+              Codigo(Servico.processar_lote, Servico.responder),
               lambda pedido, *funcoes: EnsaioDaSaga([pedido], *funcoes),
               nota="Aqui as tabelas são as da loja: recusam uma segunda linha do mesmo pedido.")
 
