@@ -29,9 +29,9 @@ PROGRAMAS = {"rabbitmq": ["rabbitmq.py"], **{nome: [f"servico_{nome}.py"] for no
 PROGRAMAS["pedidos"].append("--sem-pedido")
 ENVIAR = ["servico_pedidos.py", "--so-enviar"]
 PALAVRAS = f"""Digite um nome para matar o programa e de novo para iniciar:
-  {' '.join(PROGRAMAS)}
+  {" ".join(PROGRAMAS)}
 ou um cenário, para mandar um pedido:
-  {' '.join(CENARIOS)} todos
+  {" ".join(CENARIOS)} todos
 ou veredito, para ver como está tudo. Com --passo, Enter dá o próximo passo."""
 
 
@@ -39,11 +39,17 @@ def main() -> int:
     """Devolve o status de saída."""
     opcoes = Opcoes(__doc__, com_pedidos=True, com_passo=True)
     opcoes.add_argument("--estado", action="store_true", help="o estado dos quatro bancos, em JSON")
-    opcoes.add_argument("--limpar", action="store_true",
-                        help="só volta às linhas iniciais; com LOJA, apaga também as filas dela")
+    opcoes.add_argument(
+        "--limpar",
+        action="store_true",
+        help="só volta às linhas iniciais; com LOJA, apaga também as filas dela",
+    )
     opcoes.add_argument("--sem-pedido", action="store_true", help="não manda nenhum pedido")
-    opcoes.add_argument("--ate-concluir", action="store_true",
-                        help="termina, com o veredito, quando nenhum pedido está esperando")
+    opcoes.add_argument(
+        "--ate-concluir",
+        action="store_true",
+        help="termina, com o veredito, quando nenhum pedido está esperando",
+    )
     escolha = opcoes.parse_args()
     if escolha.estado:
         dizer(estado(ler_todos(escolha.dados / "microsservicos", tabelas())))
@@ -79,8 +85,9 @@ class Lancador:
         self.rodando: dict[str, subprocess.Popen] = {}
         self.digitado: SimpleQueue[str | None] = SimpleQueue()
         self.parar = self.falhou = False
-        self.acabados_antes = set(self.bancos.execute(
-            "SELECT pedido FROM pedidos WHERE estado <> 'pendente'"))
+        self.acabados_antes = set(
+            self.bancos.execute("SELECT pedido FROM pedidos WHERE estado <> 'pendente'")
+        )
 
     def quantos_esperam(self) -> int:
         consulta = "SELECT count(*) FROM pedidos WHERE estado = 'pendente'"
@@ -99,11 +106,15 @@ class Lancador:
         """Inicia um programa. A entrada dele é um pipe: se este aqui morre, ele morre junto."""
         passo = ["--passo"] if self.escolha.passo and nome in SERVICOS else []
         self.rodando[nome] = self.digitar(
-            *PROGRAMAS[nome], *passo, stdin=subprocess.PIPE, bufsize=0,
+            *PROGRAMAS[nome],
+            *passo,
+            stdin=subprocess.PIPE,
+            bufsize=0,
             env={**os.environ, "DO_LANCADOR": "sim", "PYTHONUNBUFFERED": "1"},
             # O Ctrl-C do terminal é só para este programa. No Windows, quem diz isso é a segunda.
             start_new_session=True,
-            creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0))
+            creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),
+        )
 
     def matar(self, nome: str) -> None:
         processo = self.rodando.pop(nome)

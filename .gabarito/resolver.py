@@ -14,8 +14,9 @@ for pedaco in re.split("^--- .*\n", resposta, flags=re.M)[1:]:
     texto = arquivo.read_text("utf-8") if arquivo.exists() else ""
     for trecho in trechos:
         linhas = trecho.splitlines(True)
-        antes, depois = ("".join(linha[1:] for linha in linhas if linha[0] in sinais)
-                         for sinais in (" -", " +"))
+        antes, depois = (
+            "".join(linha[1:] for linha in linhas if linha[0] in sinais) for sinais in (" -", " +")
+        )
         if antes not in texto:
             sys.exit(f"{arquivo} já foi alterado. Recomece numa cópia nova do projeto")
         texto = texto.replace(antes, depois, 1)

@@ -1,7 +1,4 @@
-"""A vida de um serviço: entra no RabbitMQ e trabalha; se a conexão cai, entra de novo.
-
-
-"""
+"""A vida de um serviço: entra no RabbitMQ e trabalha; se a conexão cai, entra de novo."""
 
 import time
 from argparse import Namespace
@@ -24,8 +21,9 @@ def servir(nome: str, tabelas: str, ouve: dict[str, Callable], descricao: str) -
     viver(abrir_servico(nome, tabelas, ouve, escolha), escolha)
 
 
-def abrir_servico(nome: str, tabelas: str, ouve: dict[str, Callable],
-                  escolha: Namespace) -> Servico:
+def abrir_servico(
+    nome: str, tabelas: str, ouve: dict[str, Callable], escolha: Namespace
+) -> Servico:
     """O serviço, com o banco dele, na loja de --dados."""
     conferir_servico(nome, ouve)
     pasta = escolha.dados / "microsservicos"
@@ -44,8 +42,11 @@ class FilaNaTela(Fila):
         super().publicar(self.desenho.um_a_um(list(eventos)))
 
 
-def viver(servico: Servico, escolha: Namespace,
-          abrir_sagas: Callable[[Servico, Fila, int], int] | None = None) -> NoReturn:
+def viver(
+    servico: Servico,
+    escolha: Namespace,
+    abrir_sagas: Callable[[Servico, Fila, int], int] | None = None,
+) -> NoReturn:
     """Dá os quatro passos a cada lote de eventos, para sempre. abrir_sagas: só Pedidos tem.
 
     Se a conexão cai, faz tudo outra vez: o que ficou sem ack volta à fila.

@@ -21,12 +21,12 @@ EVENTOS = {  # na ordem em que podem acontecer. Tipo do evento: (quem publica, q
     "estoque.reservado": ("estoque", ["pagamentos"]),
     "estoque.recusado": ("estoque", ["pedidos"]),
     "pagamento.aprovado": ("pagamentos", ["envio"]),
-    "pagamento.recusado": ("pagamentos", ["estoque"]),   # quem ouve compensa
-    "envio.despachado": ("envio", ["pedidos"]),          # o pivô: o pacote não volta
-    "envio.recusado": ("envio", ["pagamentos"]),         # quem ouve compensa
+    "pagamento.recusado": ("pagamentos", ["estoque"]),  # quem ouve compensa
+    "envio.despachado": ("envio", ["pedidos"]),  # o pivô: o pacote não volta
+    "envio.recusado": ("envio", ["pagamentos"]),  # quem ouve compensa
     "pagamento.estornado": ("pagamentos", ["estoque"]),  # quem ouve compensa
     "estoque.liberado": ("estoque", ["pedidos"]),
-    "pedido.concluido": ("pedidos", []),                 # ninguém ouve
+    "pedido.concluido": ("pedidos", []),  # ninguém ouve
     "pedido.cancelado": ("pedidos", []),
 }
 # Todo serviço publica alguma coisa. Eles são iniciados na ordem em que aparecem na tabela.
@@ -40,9 +40,9 @@ class Evento:
     `tipo` e `pedido` são calculados, mas você os lê sem parênteses, como os outros campos.
     """
 
-    id: str                # PEDIDO:TIPO, como p-1:pedido.criado; na repetição, é o mesmo
-    corpo: str             # o pedido inteiro em JSON, com o total em centavos e o motivo
-    repete: str = ""       # numa resposta repetida, o id do evento que chegou de novo
+    id: str  # PEDIDO:TIPO, como p-1:pedido.criado; na repetição, é o mesmo
+    corpo: str  # o pedido inteiro em JSON, com o total em centavos e o motivo
+    repete: str = ""  # numa resposta repetida, o id do evento que chegou de novo
     delivery_tag: int = 0  # o número dele no RabbitMQ, nesta conexão; serve para o ack
 
     @property
@@ -62,6 +62,7 @@ def novo_evento(tipo: str, pedido: dict) -> Evento:
 
 
 # Daqui para baixo só há conferências, que explicam na tela um engano seu. Você pode pular.
+
 
 def conferir_pedido(pedido: dict) -> None:
     """Se um evento não pode levar este pedido, levanta uma exceção que explica por quê."""
@@ -89,11 +90,13 @@ def conferir_resposta(servico: str, ouvido: str, resposta: object) -> None:
     Com uma resposta acima dele na tabela, a saga andaria em círculos para sempre.
     """
     tipos = list(EVENTOS)
-    servem = [tipo for tipo in tipos[tipos.index(ouvido) + 1:] if EVENTOS[tipo][0] == servico]
+    servem = [tipo for tipo in tipos[tipos.index(ouvido) + 1 :] if EVENTOS[tipo][0] == servico]
     if not isinstance(resposta, tuple) or resposta[0] not in servem:
-        raise ValueError(f"a resposta a {ouvido} foi {resposta!r:.60}. Devolva: return EVENTO, "
-                         f"pedido. O evento precisa ser de {servico} e estar abaixo de {ouvido} na "
-                         f"tabela EVENTOS: {', '.join([*servem, 'ou um novo'])}")
+        raise ValueError(
+            f"a resposta a {ouvido} foi {resposta!r:.60}. Devolva: return EVENTO, "
+            f"pedido. O evento precisa ser de {servico} e estar abaixo de {ouvido} na "
+            f"tabela EVENTOS: {', '.join([*servem, 'ou um novo'])}"
+        )
 
 
 def conferir_servico(nome: str, ouve: dict[str, Callable]) -> None:

@@ -34,8 +34,9 @@ def setas(evento: Evento, sinal: str = "", quantos: int = 1) -> str:
         return RAIAS.linha(inicio, quem, quem, texto)
     marcadas = PODEM_DESFAZER.get(evento.tipo, [])
     traco = "═" if pedido["motivo"] else "─"
-    return "\n".join(RAIAS.linha(inicio, quem, ouvinte, texto, marcadas, traco)
-                     for ouvinte in ouvem)
+    return "\n".join(
+        RAIAS.linha(inicio, quem, ouvinte, texto, marcadas, traco) for ouvinte in ouvem
+    )
 
 
 class Desenho:
@@ -45,7 +46,7 @@ class Desenho:
         self.servico, self.passo = servico, passo
         self.enter = threading.Event()
         self.publicados: set[str] = set()  # os eventos deste programa, desde o início
-        self.vistos: set[str] = set()      # os pedidos deles
+        self.vistos: set[str] = set()  # os pedidos deles
 
     def um_a_um(self, eventos: list[Evento]) -> Iterator[Evento]:
         """Devolve os mesmos eventos, já desenhados. Se são muitos, cada tipo é uma seta só."""

@@ -62,9 +62,11 @@ class Fila:
         Cada serviço declara as filas de todos: quem ainda não chegou já tem onde receber eventos.
         """
         self.canal.exchange_declare(
-            self.loja, "topic",  # copia cada evento para as filas que pediram esse tipo
-            durable=True,        # continua lá se o RabbitMQ reiniciar
-            auto_delete=True)    # some junto com a última fila
+            self.loja,
+            "topic",  # copia cada evento para as filas que pediram esse tipo
+            durable=True,  # continua lá se o RabbitMQ reiniciar
+            auto_delete=True,
+        )  # some junto com a última fila
         for servico in SERVICOS:
             self.declarar_fila(f"{self.loja}.{servico}")
         for tipo, (_, ouvem) in EVENTOS.items():
@@ -77,15 +79,21 @@ class Fila:
     def declarar_fila(self, nome: str) -> None:
         """Declara uma fila e a das mensagens mortas, para onde vai o que o serviço não entende."""
         das_duas = {
-            "x-queue-type": "quorum",        # guarda no disco e, num cluster, em várias máquinas
-            "x-expires": VALIDADE * 1000,    # em milissegundos
-            "x-delivery-limit": 100_000}     # o padrão é desistir de um evento após 20 entregas
+            "x-queue-type": "quorum",  # guarda no disco e, num cluster, em várias máquinas
+            "x-expires": VALIDADE * 1000,  # em milissegundos
+            "x-delivery-limit": 100_000,
+        }  # o padrão é desistir de um evento após 20 entregas
         self.canal.queue_declare(f"{nome}.mortas", durable=True, arguments=das_duas)
-        self.canal.queue_declare(nome, durable=True, arguments={
-            **das_duas,
-            "x-overflow": "reject-publish",  # cheia, recusa o que chega e não joga nada fora
-            "x-dead-letter-exchange": "",    # este exchange entrega pelo nome da fila
-            "x-dead-letter-routing-key": f"{nome}.mortas"})
+        self.canal.queue_declare(
+            nome,
+            durable=True,
+            arguments={
+                **das_duas,
+                "x-overflow": "reject-publish",  # cheia, recusa o que chega e não joga nada fora
+                "x-dead-letter-exchange": "",  # este exchange entrega pelo nome da fila
+                "x-dead-letter-routing-key": f"{nome}.mortas",
+            },
+        )
 
     # --- 2. publicar ---
 
@@ -98,11 +106,16 @@ class Fila:
         for evento in eventos:
             quem, ouvem = EVENTOS[evento.tipo]
             propriedades = BasicProperties(
-                message_id=evento.id, type=evento.tipo, correlation_id=evento.id.partition(":")[0],
-                app_id=quem, content_type="application/json",
-                delivery_mode=2)  # persistente: vai para o disco
-            self.canal.basic_publish(self.loja, evento.tipo, evento.corpo, propriedades,
-                                     mandatory=bool(ouvem))  # volta se não há fila para ela
+                message_id=evento.id,
+                type=evento.tipo,
+                correlation_id=evento.id.partition(":")[0],
+                app_id=quem,
+                content_type="application/json",
+                delivery_mode=2,
+            )  # persistente: vai para o disco
+            self.canal.basic_publish(
+                self.loja, evento.tipo, evento.corpo, propriedades, mandatory=bool(ouvem)
+            )  # volta se não há fila para ela
             self.publicados += 1
             sem_recibo.add(self.publicados)  # o RabbitMQ numera igual, a partir de 1
         while sem_recibo:
@@ -126,9 +139,11 @@ class Fila:
             conferir_evento(evento, self.servico)
         except Exception as erro:  # qualquer programa pode ter escrito qualquer coisa ali
             canal.basic_reject(entrega.delivery_tag, requeue=False)
-            dizer(f"{self.servico}: não entendi {curto(str(evento.id), 40)}, que está em "
-                  f"{self.nome}.mortas:\n  {curto(repr(erro), 76)}\n"
-                  "  Se um pedido ficou esperando por isto, reinicie Pedidos.")
+            dizer(
+                f"{self.servico}: não entendi {curto(str(evento.id), 40)}, que está em "
+                f"{self.nome}.mortas:\n  {curto(repr(erro), 76)}\n"
+                "  Se um pedido ficou esperando por isto, reinicie Pedidos."
+            )
         else:
             self.chegados.put(evento)
             self.chegou_algum.set()

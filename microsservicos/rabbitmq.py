@@ -25,13 +25,16 @@ try:
     from pika.adapters.utils.connection_workflow import AMQPConnectorException
     from pika.exceptions import AMQPError, StreamLostError
 except BaseException as erro:  # o pika.py de um aluno, nesta pasta, pode levantar qualquer coisa
-    recusar(f"falta o pika 1.5 ({erro!r}). No Linux e no macOS, digite antes: "
-            ". .venv/bin/activate\n"
-            "Se ele ainda não está instalado: python -m pip install -r requirements.txt")
+    recusar(
+        f"falta o pika 1.5 ({erro!r}). No Linux e no macOS, digite antes: "
+        ". .venv/bin/activate\n"
+        "Se ele ainda não está instalado: python -m pip install -r requirements.txt"
+    )
 
 URL = variavel("RABBITMQ_URL") or "amqp://guest:guest@localhost:5672/"
 
 # --- entrar num RabbitMQ ---
+
 
 class NinguemResponde(AMQPError):
     """Nenhum RabbitMQ responde em nenhum dos endereços."""
@@ -54,8 +57,10 @@ def enderecos() -> list[URLParameters]:
     try:
         achados = [URLParameters(url.strip()) for url in URL.split(",")]
     except (ValueError, LookupError) as erro:
-        recusar(f"RABBITMQ_URL={URL} não é um endereço ({erro}). "
-                "Use um como este: amqp://guest:guest@localhost:5672/")
+        recusar(
+            f"RABBITMQ_URL={URL} não é um endereço ({erro}). "
+            "Use um como este: amqp://guest:guest@localhost:5672/"
+        )
     for endereco in achados:
         endereco.heartbeat = 30  # segundos
         endereco.blocked_connection_timeout = 30  # sem memória ou disco, ele segura quem publica
@@ -107,8 +112,12 @@ def usar_filas(canal: Channel, loja: str) -> None:
 
 PACIENCIA = 30  # quantos segundos um RabbitMQ que não é nosso tem para voltar
 # O que o Debian põe em /usr/sbin só aceita o root e liga o nó do sistema. Este serve para todos.
-SERVIDORES = ("/usr/lib/rabbitmq/bin/rabbitmq-server", "rabbitmq-server",
-              "/opt/homebrew/sbin/rabbitmq-server", "/usr/local/sbin/rabbitmq-server")
+SERVIDORES = (
+    "/usr/lib/rabbitmq/bin/rabbitmq-server",
+    "rabbitmq-server",
+    "/opt/homebrew/sbin/rabbitmq-server",
+    "/usr/local/sbin/rabbitmq-server",
+)
 
 # A entrada padrão é um pipe que só este programa segura: quando ele morre, o `read` termina. O nó
 # morre com `kill -9` porque levaria uns 6 segundos para sair sozinho.
@@ -181,11 +190,15 @@ def ligar(endereco) -> subprocess.Popen:
     """Liga um nó neste endereço, com o usuário e a senha que estão nele."""
     servidor = next(filter(None, map(shutil.which, SERVIDORES)), None)
     if WINDOWS or not servidor:
-        recusar(f"rabbitmq: ninguém responde em {endereco.host}:{endereco.port}, e não tenho como "
-                "ligar um. Veja no README \"Se o RabbitMQ não responder\"")
+        recusar(
+            f"rabbitmq: ninguém responde em {endereco.host}:{endereco.port}, e não tenho como "
+            'ligar um. Veja no README "Se o RabbitMQ não responder"'
+        )
     pagina, usuario = porta_livre(), endereco.credentials
-    dizer(f"rabbitmq: ligando um em {endereco.host}:{endereco.port}. A página dele:\n"
-          f"  http://localhost:{pagina} (usuário {usuario.username}, senha {usuario.password})")
+    dizer(
+        f"rabbitmq: ligando um em {endereco.host}:{endereco.port}. A página dele:\n"
+        f"  http://localhost:{pagina} (usuário {usuario.username}, senha {usuario.password})"
+    )
     configuracao = f"""
         default_user = {usuario.username}
         default_pass = {usuario.password}
@@ -193,23 +206,30 @@ def ligar(endereco) -> subprocess.Popen:
         listeners.tcp.local = {socket.gethostbyname(endereco.host)}:{endereco.port}
         management.tcp.ip = 127.0.0.1
         management.tcp.port = {pagina}"""
-    ambiente = {nome: valor for nome, valor in os.environ.items()
-                if not nome.startswith(("RABBITMQ_", "ERL_"))}
+    ambiente = {
+        nome: valor
+        for nome, valor in os.environ.items()
+        if not nome.startswith(("RABBITMQ_", "ERL_"))
+    }
     return subprocess.Popen(
-        ["sh", "-c", NO, "sh", servidor, configuracao], stdin=subprocess.PIPE,
+        ["sh", "-c", NO, "sh", servidor, configuracao],
+        stdin=subprocess.PIPE,
         start_new_session=True,  # sem o Ctrl-C do terminal
-        env={**ambiente,
-             "RABBITMQ_NODENAME": "loja@localhost",
-             "RABBITMQ_LOGS": "-",
-             "RABBITMQ_CONF_ENV_FILE": "/dev/null",
-             "RABBITMQ_DIST_PORT": str(porta_livre()),
-             "ERL_EPMD_PORT": str(porta_livre()),
-             "ERL_EPMD_ADDRESS": "127.0.0.1",
-             # Um epmd ligado pelo Erlang sobraria, se o nó morresse nesse instante.
-             # O os_mon escreveria duas linhas em inglês no fim.
-             "ERL_FLAGS": "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1} "
-                          "-os_mon start_cpu_sup false -os_mon start_memsup false",
-             "RUNNING_UNDER_SYSTEMD": "true"})  # o script vira o nó, e o `kill` chega a ele
+        env={
+            **ambiente,
+            "RABBITMQ_NODENAME": "loja@localhost",
+            "RABBITMQ_LOGS": "-",
+            "RABBITMQ_CONF_ENV_FILE": "/dev/null",
+            "RABBITMQ_DIST_PORT": str(porta_livre()),
+            "ERL_EPMD_PORT": str(porta_livre()),
+            "ERL_EPMD_ADDRESS": "127.0.0.1",
+            # Um epmd ligado pelo Erlang sobraria, se o nó morresse nesse instante.
+            # O os_mon escreveria duas linhas em inglês no fim.
+            "ERL_FLAGS": "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1} "
+            "-os_mon start_cpu_sup false -os_mon start_memsup false",
+            "RUNNING_UNDER_SYSTEMD": "true",
+        },
+    )  # o script vira o nó, e o `kill` chega a ele
 
 
 if __name__ == "__main__":

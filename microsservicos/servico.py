@@ -67,14 +67,16 @@ class Servico:
 
     def anotada(self, pergunta: str) -> Evento | None:
         """A resposta que já está na tabela, ou None."""
-        linha = self.banco.execute("SELECT evento, corpo FROM respostas WHERE pergunta = ?",
-                                   (pergunta,)).fetchone()
+        linha = self.banco.execute(
+            "SELECT evento, corpo FROM respostas WHERE pergunta = ?", (pergunta,)
+        ).fetchone()
         return Evento(*linha, repete=pergunta) if linha else None
 
     def anotar(self, pergunta: str, resposta: Evento) -> None:
         """Grava uma resposta. pergunta: o id do evento que chegou, ou o de um pedido novo."""
-        self.banco.execute("INSERT INTO respostas VALUES (?, ?, ?)",
-                           (pergunta, resposta.id, resposta.corpo))
+        self.banco.execute(
+            "INSERT INTO respostas VALUES (?, ?, ?)", (pergunta, resposta.id, resposta.corpo)
+        )
 
 
 def tabelas() -> dict[str, str]:

@@ -22,25 +22,32 @@ INSERT OR IGNORE INTO produtos VALUES
 def reservar(banco, pedido):
     """Tira da prateleira todos os itens ou nenhum."""
     for item in pedido["itens"]:
-        produto = banco.execute("SELECT quantidade FROM produtos WHERE produto = :produto",
-                                item).fetchone()
+        produto = banco.execute(
+            "SELECT quantidade FROM produtos WHERE produto = :produto", item
+        ).fetchone()
         if not produto:
             return "estoque.recusado", {**pedido, "motivo": "produto desconhecido"}
         if produto[0] < item["quantidade"]:
             return "estoque.recusado", {**pedido, "motivo": "estoque insuficiente"}
     for item in pedido["itens"]:
-        banco.execute("UPDATE produtos SET quantidade = quantidade - :quantidade "
-                      "WHERE produto = :produto", item)
-        banco.execute("INSERT INTO reservas VALUES (?, ?, ?)",
-                      (pedido["id"], item["produto"], item["quantidade"]))
+        banco.execute(
+            "UPDATE produtos SET quantidade = quantidade - :quantidade WHERE produto = :produto",
+            item,
+        )
+        banco.execute(
+            "INSERT INTO reservas VALUES (?, ?, ?)",
+            (pedido["id"], item["produto"], item["quantidade"]),
+        )
     return "estoque.reservado", pedido
 
 
 def liberar(banco, pedido):
     """Soma as unidades ao que há agora, porque outro pedido pode ter mexido na prateleira."""
     for item in pedido["itens"]:
-        banco.execute("UPDATE produtos SET quantidade = quantidade + :quantidade "
-                      "WHERE produto = :produto", item)
+        banco.execute(
+            "UPDATE produtos SET quantidade = quantidade + :quantidade WHERE produto = :produto",
+            item,
+        )
     banco.execute("DELETE FROM reservas WHERE pedido = :id", pedido)
     return "estoque.liberado", pedido
 

@@ -20,8 +20,9 @@ INSERT OR IGNORE INTO clientes VALUES
 
 def cobrar(banco, pedido):
     """Tira o total do saldo."""
-    cliente = banco.execute("SELECT saldo FROM clientes WHERE cliente = :cliente",
-                            pedido).fetchone()
+    cliente = banco.execute(
+        "SELECT saldo FROM clientes WHERE cliente = :cliente", pedido
+    ).fetchone()
     if not cliente:
         return "pagamento.recusado", {**pedido, "motivo": "cliente desconhecido"}
     if cliente[0] < pedido["total"]:

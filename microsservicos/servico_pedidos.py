@@ -36,8 +36,9 @@ def concluir(banco, pedido):
 
 
 def cancelar(banco, pedido):
-    banco.execute("UPDATE pedidos SET estado = 'cancelado', motivo = :motivo WHERE pedido = :id",
-                  pedido)
+    banco.execute(
+        "UPDATE pedidos SET estado = 'cancelado', motivo = :motivo WHERE pedido = :id", pedido
+    )
     return "pedido.cancelado", pedido
 
 
@@ -73,11 +74,13 @@ def abrir_sagas(servico, fila, abertas):
     esta função é programa.py, antes de cada lote. abertas: o número do último pedido que ela
     publicou, ou 0 numa conexão nova. Devolve esse número atualizado.
     """
-    esperam = servico.banco.execute("""
+    esperam = servico.banco.execute(
+        """
         SELECT pedidos.rowid, evento, corpo  -- rowid: o número da linha
           FROM pedidos JOIN respostas ON pergunta = pedido
          WHERE pedidos.rowid > ? AND estado = 'pendente' ORDER BY pedidos.rowid""",
-                                    (abertas,)).fetchall()
+        (abertas,),
+    ).fetchall()
     fila.publicar([Evento(id, corpo) for _, id, corpo in esperam])
     return esperam[-1][0] if esperam else abertas
 

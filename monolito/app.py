@@ -118,12 +118,20 @@ def criar_opcoes() -> Opcoes:
     opcoes.add_argument("--estado", action="store_true", help="o estado dos quatro bancos, em JSON")
     opcoes.add_argument("--limpar", action="store_true", help="só volta às linhas iniciais")
     quebrar = opcoes.add_argument_group("quebrar e olhar")
-    quebrar.add_argument("--cair-em", metavar="N", type=int,
-                         help="morre de verdade depois da linha N, da recuperação ou do pedido")
-    quebrar.add_argument("--fora-do-ar", metavar="DONO", choices=TABELAS,
-                         help=f"quem não vota: {', '.join(TABELAS)}")
-    quebrar.add_argument("--em-duvida", action="store_true",
-                         help="só mostra quem prometeu o quê, o que isso trava e o que o log diz")
+    quebrar.add_argument(
+        "--cair-em",
+        metavar="N",
+        type=int,
+        help="morre de verdade depois da linha N, da recuperação ou do pedido",
+    )
+    quebrar.add_argument(
+        "--fora-do-ar", metavar="DONO", choices=TABELAS, help=f"quem não vota: {', '.join(TABELAS)}"
+    )
+    quebrar.add_argument(
+        "--em-duvida",
+        action="store_true",
+        help="só mostra quem prometeu o quê, o que isso trava e o que o log diz",
+    )
     quebrar.add_argument("--recuperar", action="store_true", help="só recupera")
     quebrar.add_argument("--sem-recuperar", action="store_true", help="não recupera nada antes")
     return opcoes

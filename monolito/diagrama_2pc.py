@@ -33,8 +33,16 @@ class Palco(Raias):
         if self.desenha:
             if self.numero == 1:
                 dizer(self.cabecalho(), "forte")
-            dizer(self.linha(f"{curto(id, 7):4}{self.numero:3}", de, para, texto,
-                             self.quem_prometeu(), nota=nota))
+            dizer(
+                self.linha(
+                    f"{curto(id, 7):4}{self.numero:3}",
+                    de,
+                    para,
+                    texto,
+                    self.quem_prometeu(),
+                    nota=nota,
+                )
+            )
         if self.numero == self.escolha.cair_em:
             dizer(f"--cair-em {self.numero}: o programa morre aqui", "vermelho")
             os._exit(137)  # como um `kill -9`: nada mais é gravado nem fechado
@@ -90,6 +98,10 @@ class LogNoPalco(Log):
 
     def decidiu(self, id: str) -> bool:
         decidido = super().decidiu(id)
-        self.palco.mostrar(id, "coordenador", "coordenador", "o log tem CONFIRMAR" if decidido
-                           else "não há decisão gravada: ABORTAR")
+        self.palco.mostrar(
+            id,
+            "coordenador",
+            "coordenador",
+            "o log tem CONFIRMAR" if decidido else "não há decisão gravada: ABORTAR",
+        )
         return decidido

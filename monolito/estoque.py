@@ -28,8 +28,9 @@ def o_que_trava(pedido):
 
 def prometer(banco, pedido):
     for item in pedido["itens"]:
-        produto = banco.execute("SELECT quantidade FROM produtos WHERE produto = :produto",
-                                item).fetchone()
+        produto = banco.execute(
+            "SELECT quantidade FROM produtos WHERE produto = :produto", item
+        ).fetchone()
         if not produto:
             raise Recusa("produto desconhecido")
         if produto[0] < item["quantidade"]:
@@ -38,10 +39,14 @@ def prometer(banco, pedido):
 
 def cumprir(banco, pedido):
     for item in pedido["itens"]:
-        banco.execute("UPDATE produtos SET quantidade = quantidade - :quantidade "
-                      "WHERE produto = :produto", item)
-        banco.execute("INSERT INTO reservas VALUES (?, ?, ?)",
-                      (pedido["id"], item["produto"], item["quantidade"]))
+        banco.execute(
+            "UPDATE produtos SET quantidade = quantidade - :quantidade WHERE produto = :produto",
+            item,
+        )
+        banco.execute(
+            "INSERT INTO reservas VALUES (?, ?, ?)",
+            (pedido["id"], item["produto"], item["quantidade"]),
+        )
 
 
 def desfazer(banco, pedido, motivo):

@@ -27,8 +27,9 @@ def o_que_trava(pedido):
 
 
 def prometer(banco, pedido):
-    cliente = banco.execute("SELECT saldo FROM clientes WHERE cliente = :cliente",
-                            pedido).fetchone()
+    cliente = banco.execute(
+        "SELECT saldo FROM clientes WHERE cliente = :cliente", pedido
+    ).fetchone()
     if not cliente:
         raise Recusa("cliente desconhecido")
     if cliente[0] < pedido["total"]:

@@ -34,8 +34,9 @@ class Participante:
         with transacao(self.banco):
             self.recusar_travado(pedido)
             self.negocio.prometer(self.banco, pedido)
-            self.banco.execute("INSERT INTO promessas VALUES (?, ?)",
-                               (pedido["id"], json.dumps(pedido)))
+            self.banco.execute(
+                "INSERT INTO promessas VALUES (?, ?)", (pedido["id"], json.dumps(pedido))
+            )
 
     # Na fase 2, cumprir e esquecer a promessa são uma transação só: ninguém cumpre duas vezes.
     # E ninguém espera pelo disco. Se a energia cair, o que foi feito pode sumir. Nesse caso, a

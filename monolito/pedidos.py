@@ -39,5 +39,7 @@ def cumprir(banco, pedido):
 
 
 def desfazer(banco, pedido, motivo):
-    banco.execute("UPDATE pedidos SET estado = 'cancelado', motivo = ? WHERE pedido = ?",
-                  (motivo, pedido["id"]))
+    banco.execute(
+        "UPDATE pedidos SET estado = 'cancelado', motivo = ? WHERE pedido = ?",
+        (motivo, pedido["id"]),
+    )

@@ -35,14 +35,25 @@ for sinal in signal.SIGINT, signal.SIGTERM:
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # cada processo compilaria tudo outra vez
 os.environ.pop("LOJA", None)  # cada loja de teste escolhe o próprio nome
 
-IDA = ["pedido.criado", "estoque.reservado", "pagamento.aprovado", "envio.despachado",
-       "pedido.concluido"]
+IDA = [
+    "pedido.criado",
+    "estoque.reservado",
+    "pagamento.aprovado",
+    "envio.despachado",
+    "pedido.concluido",
+]
 SAGAS = {  # cenário: os eventos dele; cada um é causado pelo anterior
     "sucesso": IDA,
     "sem-estoque": [*IDA[:1], "estoque.recusado", "pedido.cancelado"],
     "pagamento-recusado": [*IDA[:2], "pagamento.recusado", "estoque.liberado", "pedido.cancelado"],
-    "envio-recusado": [*IDA[:3], "envio.recusado", "pagamento.estornado", "estoque.liberado",
-                       "pedido.cancelado"]}
+    "envio-recusado": [
+        *IDA[:3],
+        "envio.recusado",
+        "pagamento.estornado",
+        "estoque.liberado",
+        "pedido.cancelado",
+    ],
+}
 PRAZO = 120  # segundos para cada condição; com folga, para que uma máquina lenta não falhe
 WINDOWS = os.name == "nt"
 so_linux = pytest.mark.skipif(sys.platform != "linux", reason="só o Linux tem o /proc")
@@ -66,9 +77,13 @@ def juntos(funcao, *casos) -> list:
 # --- um programa ---
 
 # Na frente de um comando, faz ele rodar num terminal, como numa janela. Matar isto fecha a janela.
-JANELA = [sys.executable, "-c", "import os, pty, signal, sys\n"
-          "signal.signal(signal.SIGHUP, signal.SIG_DFL)\n"  # um `nohup pytest` ignora este sinal
-          "sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))"]
+JANELA = [
+    sys.executable,
+    "-c",
+    "import os, pty, signal, sys\n"
+    "signal.signal(signal.SIGHUP, signal.SIG_DFL)\n"  # um `nohup pytest` ignora este sinal
+    "sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))",
+]
 
 
 class Programa(Popen):
@@ -77,8 +92,15 @@ class Programa(Popen):
     def __init__(self, palavras: list, tela: Path, **como):
         self.tela = tela
         with open(tela, "w") as saida:
-            super().__init__(palavras, stdin=PIPE, stdout=saida, stderr=STDOUT, encoding="utf-8",
-                             start_new_session=True, **como)
+            super().__init__(
+                palavras,
+                stdin=PIPE,
+                stdout=saida,
+                stderr=STDOUT,
+                encoding="utf-8",
+                start_new_session=True,
+                **como,
+            )
 
     @property
     def linhas(self) -> list[str]:
@@ -108,14 +130,20 @@ class Programa(Popen):
 
 # --- uma loja ---
 
+
 class Loja:
     """Uma pasta de dados e quem trabalha nela. raiz: a pasta do projeto ou de uma cópia dele."""
 
     def __init__(self, dados: Path):
         self.dados, self.raiz, self.programas = dados, RAIZ, []
         # TMPDIR mostra quais processos vieram daqui. Um RabbitMQ também cria a pasta dele ali.
-        self.ambiente = {**os.environ, "RABBITMQ_URL": rabbitmq.URL, "PYTHONIOENCODING": "utf-8",
-                         "TMPDIR": str(dados.parent), "TERM": "xterm"}
+        self.ambiente = {
+            **os.environ,
+            "RABBITMQ_URL": rabbitmq.URL,
+            "PYTHONIOENCODING": "utf-8",
+            "TMPDIR": str(dados.parent),
+            "TERM": "xterm",
+        }
         self.maquina: list[str] = []  # o que vem antes de um comando, para ele rodar em outra
 
     def outra(self, pasta: str) -> "Loja":
@@ -139,7 +167,10 @@ class Loja:
             palavras += ["--dados", str(self.dados)]
         programa = Programa(
             [*JANELA * terminal, *self.maquina, sys.executable, *palavras],
-            self.dados.with_name(f"tela {os.urandom(4).hex()}"), cwd=self.raiz, env=self.ambiente)
+            self.dados.with_name(f"tela {os.urandom(4).hex()}"),
+            cwd=self.raiz,
+            env=self.ambiente,
+        )
         self.programas.append(programa)
         if ate:
             programa.esperar_dizer(ate)
@@ -155,8 +186,12 @@ class Loja:
     def ligar(self, *nomes: str) -> list[Programa]:
         """Inicia estes serviços e espera até que estejam ouvindo."""
         opcoes = {"pedidos": "--sem-pedido"}
-        return juntos(lambda nome: self.abrir(
-            f"microsservicos/servico_{nome}.py {opcoes.get(nome, '')}", "ouvindo a fila"), nomes)
+        return juntos(
+            lambda nome: self.abrir(
+                f"microsservicos/servico_{nome}.py {opcoes.get(nome, '')}", "ouvindo a fila"
+            ),
+            nomes,
+        )
 
     def sql(self, banco: str, *comandos: str) -> list[tuple]:
         """Roda SQL num banco, como "monolito/estoque", e devolve as linhas do último comando."""
@@ -165,8 +200,16 @@ class Loja:
 
     def esperar_fim(self, pedidos: int) -> None:
         """Espera até Pedidos ter esta quantidade de pedidos, todos terminados."""
-        esperar(lambda: self.sql("microsservicos/pedidos", "SELECT count(*), sum(estado = "
-                                 "'pendente') FROM pedidos") == [(pedidos, 0)], "o fim de todos")
+        esperar(
+            lambda: (
+                self.sql(
+                    "microsservicos/pedidos",
+                    "SELECT count(*), sum(estado = 'pendente') FROM pedidos",
+                )
+                == [(pedidos, 0)]
+            ),
+            "o fim de todos",
+        )
 
     @contextmanager
     def canal(self):
@@ -184,8 +227,10 @@ class Loja:
         achados = []
         for processo in Path("/proc").glob("[0-9]*"):
             with suppress(OSError):  # acabou agora
-                if (f"TMPDIR={self.dados.parent}".encode() in (processo / "environ").read_bytes()
-                        and comando.encode() in (processo / "cmdline").read_bytes()):
+                if (
+                    f"TMPDIR={self.dados.parent}".encode() in (processo / "environ").read_bytes()
+                    and comando.encode() in (processo / "cmdline").read_bytes()
+                ):
                     achados.append(int(processo.name))
         return achados
 
@@ -200,8 +245,12 @@ class Loja:
 
 
 def pedido(id: str, cliente="ana", produto="livro", quantidade=1, cep="01310-100") -> dict:
-    return {"id": id, "cliente": cliente, "cep": cep,
-            "itens": [{"produto": produto, "quantidade": quantidade}]}
+    return {
+        "id": id,
+        "cliente": cliente,
+        "cep": cep,
+        "itens": [{"produto": produto, "quantidade": quantidade}],
+    }
 
 
 UM_DE_CADA = [{"produto": nome, "quantidade": 1} for nome in ("caneca", "notebook", "livro")]
@@ -215,8 +264,9 @@ def em_linhas(*pedidos: dict) -> str:
 def copiar_projeto(loja: Loja) -> None:
     """Daqui em diante a loja roda uma cópia do projeto, que o teste pode estragar."""
     loja.raiz = loja.dados.with_name("projeto")
-    shutil.copytree(RAIZ, loja.raiz, dirs_exist_ok=True,
-                    ignore=shutil.ignore_patterns("dados*", ".*"))
+    shutil.copytree(
+        RAIZ, loja.raiz, dirs_exist_ok=True, ignore=shutil.ignore_patterns("dados*", ".*")
+    )
 
 
 def editar(loja: Loja, arquivo: str, certo: str, errado: str) -> None:
@@ -235,6 +285,7 @@ def fingir(loja: Loja, outro: str) -> None:
 
 
 # --- para o pytest ---
+
 
 def pytest_configure(config):
     config.addinivalue_line("markers", "longo: varreduras, que só rodam com -m longo")

@@ -23,13 +23,16 @@ QUEBRAM = {  # pasta: para cada degrau, o que aparece antes da morte, se há uma
         ("", "Da prateleira saiu 1, Carla pagou R$ 25,00, e nada foi despachado."),
         ("confirmar ──.*►│$", "Ana pagou R$ 0,00, e o pacote partiu."),
         ("CONFIRMAR, forçado ao log", "Pode morrer em qualquer linha: nada se estraga."),
-        ("CONFIRMAR, forçado ao log", "Ana pagou R$ 50,00, e nada foi despachado.")],
+        ("CONFIRMAR, forçado ao log", "Ana pagou R$ 50,00, e nada foi despachado."),
+    ],
     "microsservicos": [
         ("reservar", "Da prateleira saíram 2, Ana pagou R$ 0,00, e o pedido espera para sempre."),
         ("reservar", "Da prateleira não saiu nada, Ana pagou R$ 0,00, e o pedido espera"),
         ("reservar", "Ana pediu 2 canecas, e saíram 4 da prateleira: sobram 46, de 50."),
         ("reservar", "Da prateleira saíram 2, Ana pagou R$ 0,00, e o pedido espera para sempre."),
-        ("", "Pode morrer em qualquer linha: nada se estraga.")]}
+        ("", "Pode morrer em qualquer linha: nada se estraga."),
+    ],
+}
 
 
 def cabe(tela: str) -> bool:
@@ -50,7 +53,7 @@ def test_cada_degrau_mostra_a_morte_que_o_estraga(loja, ala):
         assert len(mortes) == bool(antes)
         if mortes:
             assert re.search(antes, linhas[mortes[0] - 1])
-            morreu_em, = re.findall(r"morre na linha (\d+)", tela)
+            (morreu_em,) = re.findall(r"morre na linha (\d+)", tela)
             assert re.search(f"^ +{morreu_em} ", tela, re.M), "a linha está na tela"
     assert loja.rodar(f"{ala}/degraus.py 5") == telas[4].replace(" (Enter) ", "")
     if not WINDOWS:  # num terminal, a pergunta espera, e a resposta fica ao lado dela
@@ -59,9 +62,13 @@ def test_cada_degrau_mostra_a_morte_que_o_estraga(loja, ala):
     assert not (loja.raiz / "dados").exists()
 
 
-@pytest.mark.parametrize("ala, numero, certo, errado", [  # a pasta, o degrau, o conserto, sem ele
-    ("monolito", 4, 'log.decidir(pedido["id"])', "pass"),
-    ("microsservicos", 5, "with transacao(servico.banco):", "if True:")])
+@pytest.mark.parametrize(
+    "ala, numero, certo, errado",
+    [  # a pasta, o degrau, o conserto, sem ele
+        ("monolito", 4, 'log.decidir(pedido["id"])', "pass"),
+        ("microsservicos", 5, "with transacao(servico.banco):", "if True:"),
+    ],
+)
 def test_sem_o_conserto_o_degrau_se_estraga_de_novo(loja, ala, numero, certo, errado):
     copiar_projeto(loja)
     arquivo = loja.raiz / ala / "degraus.py"
@@ -80,9 +87,13 @@ def test_um_degrau_que_um_aluno_conserta_diz_que_nada_se_estraga(loja):
 
 # --- o sexto: cada linha do código de verdade ---
 
-SEXTO = {"monolito": (Codigo(coordenador.conduzir, coordenador.recuperar), EnsaioDa2PC),
-         "microsservicos": (Codigo(Servico.processar_lote, Servico.responder),
-                            lambda pedido, *funcoes: EnsaioDaSaga([pedido], *funcoes))}
+SEXTO = {
+    "monolito": (Codigo(coordenador.conduzir, coordenador.recuperar), EnsaioDa2PC),
+    "microsservicos": (
+        Codigo(Servico.processar_lote, Servico.responder),
+        lambda pedido, *funcoes: EnsaioDaSaga([pedido], *funcoes),
+    ),
+}
 
 
 @pytest.mark.parametrize("ala", SEXTO)
@@ -102,18 +113,37 @@ def test_o_arquivo_que_se_editou_e_ensaiado_antes_da_pergunta(loja):
     assert "Digite um número da lista" in dito, "estão em blocos diferentes"
 
 
-@pytest.mark.parametrize("ala, acima, abaixo, estrago", [
-    ("monolito", "log.decidir", "for participante in reversed(participantes)", "o pacote partiu"),
-    ("microsservicos", "fila.publicar", "fila.ack", "o pedido espera até Pedidos ser reiniciado")])
+@pytest.mark.parametrize(
+    "ala, acima, abaixo, estrago",
+    [
+        (
+            "monolito",
+            "log.decidir",
+            "for participante in reversed(participantes)",
+            "o pacote partiu",
+        ),
+        (
+            "microsservicos",
+            "fila.publicar",
+            "fila.ack",
+            "o pedido espera até Pedidos ser reiniciado",
+        ),
+    ],
+)
 def test_dois_numeros_trocam_a_ordem(ala, acima, abaixo, estrago):
     codigo, ensaiar = SEXTO[ala]
-    linhas = [numero for texto in (acima, abaixo) for numero, linha in codigo.linhas.items()
-              if texto in linha]
+    linhas = [
+        numero
+        for texto in (acima, abaixo)
+        for numero, linha in codigo.linhas.items()
+        if texto in linha
+    ]
     _, ensaio, historia = pior(ensaiar, codigo.sem(*linhas))
     assert estrago in ensaio.contar(historia)
 
 
 # --- a busca, no código de verdade ---
+
 
 def test_a_2pc_com_uma_morte_antes_de_cada_gravacao_e_outra_vez_ao_recuperar():
     """E com quedas de energia: o que não foi forçado ao disco some."""
@@ -125,12 +155,22 @@ def test_a_2pc_com_uma_morte_antes_de_cada_gravacao_e_outra_vez_ao_recuperar():
         assert ["coordenador", "coordenador", "a energia"] in mortes
 
 
-@pytest.mark.parametrize("arquivo, certo, errado", [
-    ("participante", "with transacao(self.banco):", "with transacao(self.banco, forcada=False):"),
-    ("coordenador", "in reversed(participantes)", "in participantes")])  # Pedidos é o último
+@pytest.mark.parametrize(
+    "arquivo, certo, errado",
+    [
+        (
+            "participante",
+            "with transacao(self.banco):",
+            "with transacao(self.banco, forcada=False):",
+        ),
+        ("coordenador", "in reversed(participantes)", "in participantes"),
+    ],
+)  # Pedidos é o último
 def test_defeito_posto_na_2pc_e_achado(loja, arquivo, certo, errado):
     editar(loja, f"monolito/{arquivo}.py", certo, errado)
-    assert "o código que está no arquivo já estraga algo" in loja.rodar("tests/aula/degraus_2pc.py 6")
+    assert "o código que está no arquivo já estraga algo" in loja.rodar(
+        "tests/aula/degraus_2pc.py 6"
+    )
 
 
 LOTE, PUBLICA = "with transacao(self.banco):", "fila.publicar(respostas)"
@@ -138,48 +178,93 @@ DEFEITOS = {  # defeito: (o módulo, {o certo: o errado}, o estrago)
     "evento-repetido-age-outra-vez": ("servico", {"if anotada:": "if False:"}, "python"),
     "cada-gravacao-vale-sozinha": ("servico", {LOTE: "if True:"}, "estoque"),
     "gravacao-que-nao-se-forca": (
-        "servico", {LOTE: "with transacao(self.banco, forcada=False):"}, "atomicidade"),
+        "servico",
+        {LOTE: "with transacao(self.banco, forcada=False):"},
+        "atomicidade",
+    ),
     "ack-antes-da-resposta": ("servico", {PUBLICA: f"fila.ack(eventos); {PUBLICA}"}, "término"),
     "nenhum-ack": ("servico", {"fila.ack(eventos)": "pass"}, "ack"),
     "repetido-sem-resposta": (
-        "servico", {PUBLICA: "fila.publicar([uma for uma in respostas if not uma.repete])"},
-        "término"),
+        "servico",
+        {PUBLICA: "fila.publicar([uma for uma in respostas if not uma.repete])"},
+        "término",
+    ),
     "respostas-que-se-apagam": (
-        "servico_pedidos", {"return esperam[-1][0]": "servico.banco.execute('DELETE FROM "
-                            "respostas')\n    return esperam[-1][0]"}, "término"),
+        "servico_pedidos",
+        {
+            "return esperam[-1][0]": "servico.banco.execute('DELETE FROM "
+            "respostas')\n    return esperam[-1][0]"
+        },
+        "término",
+    ),
     "pedido-gravado-sem-o-seu-evento": (
-        "servico_pedidos", {"with transacao(servico.banco):": "if True:"}, "término"),
+        "servico_pedidos",
+        {"with transacao(servico.banco):": "if True:"},
+        "término",
+    ),
     "commit-no-meio-da-funcao": (
-        "servico_estoque", {'return "estoque.reservado", pedido':
-                            'banco.commit(); return "estoque.reservado", pedido'}, "python"),
+        "servico_estoque",
+        {
+            'return "estoque.reservado", pedido': 'banco.commit(); return "estoque.reservado", pedido'
+        },
+        "python",
+    ),
     "compensacao-repoe-o-que-havia": (
-        "servico_estoque", {"quantidade = quantidade + :quantidade": "quantidade = inicial"},
-        "estoque")}
+        "servico_estoque",
+        {"quantidade = quantidade + :quantidade": "quantidade = inicial"},
+        "estoque",
+    ),
+}
 SITUACOES = {  # os pedidos: todos os jeitos em que podem terminar
-    **{nome: ([pedido("p-1", *escolha)], {fim}) for (nome, escolha), fim in zip(CENARIOS.items(), [
-        "concluido", "estoque insuficiente", "saldo insuficiente", "CEP fora da área de entrega"])},
+    **{
+        nome: ([pedido("p-1", *escolha)], {fim})
+        for (nome, escolha), fim in zip(
+            CENARIOS.items(),
+            [
+                "concluido",
+                "estoque insuficiente",
+                "saldo insuficiente",
+                "CEP fora da área de entrega",
+            ],
+        )
+    },
     "ultimo-centavo": ([pedido("p-1", "bruno", "livro", 2)], {"concluido"}),
     # Só há dois notebooks, e o primeiro pedido será recusado no fim da saga.
     "cabem-os-dois": (
         [pedido("p-1", "ana", "notebook", 1, "69900-062"), pedido("p-2", "ana", "notebook")],
-        {"CEP fora da área de entrega; concluido"}),
+        {"CEP fora da área de entrega; concluido"},
+    ),
     "ultima-unidade": (
         [pedido("p-1", "ana", "notebook", 2, "69900-062"), pedido("p-2", "ana", "notebook", 2)],
-        {"CEP fora da área de entrega; concluido", "estoque insuficiente; concluido",
-         # Ninguém leva os notebooks: um pedido viu a reserva do outro, que logo foi desfeita.
-         "CEP fora da área de entrega; estoque insuficiente"})}
+        {
+            "CEP fora da área de entrega; concluido",
+            "estoque insuficiente; concluido",
+            # Ninguém leva os notebooks: um pedido viu a reserva do outro, que logo foi desfeita.
+            "CEP fora da área de entrega; estoque insuficiente",
+        },
+    ),
+}
 
 
-@pytest.mark.parametrize("situacao", [
-    nome if len(pedidos) == 1 else pytest.param(nome, marks=pytest.mark.longo)
-    for nome, (pedidos, _) in SITUACOES.items()])
+@pytest.mark.parametrize(
+    "situacao",
+    [
+        nome if len(pedidos) == 1 else pytest.param(nome, marks=pytest.mark.longo)
+        for nome, (pedidos, _) in SITUACOES.items()
+    ],
+)
 def test_em_toda_ordem_possivel_a_saga_cumpre_o_que_promete(situacao):
     pedidos, fins = SITUACOES[situacao]
     historias = [*EnsaioDaSaga(pedidos).procurar()]
     assert not [historia for historia in historias if historia.quebrada]
-    assert fins == {"; ".join(motivo or estado for *_, estado, motivo in
-                              json.loads(historia.estado.bancos[0])["pedidos"])
-                    for historia in historias if historia.parada}
+    assert fins == {
+        "; ".join(
+            motivo or estado
+            for *_, estado, motivo in json.loads(historia.estado.bancos[0])["pedidos"]
+        )
+        for historia in historias
+        if historia.parada
+    }
 
 
 @pytest.mark.parametrize("defeito", DEFEITOS)

@@ -11,7 +11,16 @@ from comum.banco import ler_todos
 from comum.pedido import conferir
 from comum.invariantes import veredito
 from conftest import (
-    UM_DE_CADA, WINDOWS, copiar_projeto, editar, em_linhas, fingir, juntos, num_terminal, pedido)
+    UM_DE_CADA,
+    WINDOWS,
+    copiar_projeto,
+    editar,
+    em_linhas,
+    fingir,
+    juntos,
+    num_terminal,
+    pedido,
+)
 from coreografia import SERVICOS
 
 MONOLITO, LANCADOR = "monolito/app.py", "orquestracao.py"
@@ -29,11 +38,15 @@ NO_LIMITE = [  # (o pedido, o total dele, o motivo se é recusado)
     (pedido("tudo-ou-nada") | {"itens": UM_DE_CADA}, 457500, SEM_ESTOQUE),
     (pedido("todo-o-saldo", "ana", "livro", 18, "01310100"), 90000, None),
     (pedido("sem-saldo", "ana", "caneca"), 2500, "saldo insuficiente"),
-    (pedido("novo", "carla") | {"itens": [{"produto": "cd", "quantidade": 5}, UM_DE_CADA[0]]},
-     7000, None),
+    (
+        pedido("novo", "carla") | {"itens": [{"produto": "cd", "quantidade": 5}, UM_DE_CADA[0]]},
+        7000,
+        None,
+    ),
     (pedido("volta", "carla", cep="69900062") | {"itens": UM_DE_CADA[::2]}, 7500, SEM_ENTREGA),
     (pedido("A.z_0-" + "9" * 58, "ana", "disco", 1000), 0, "produto desconhecido"),
-    (pedido("davi", "é" * 64), 5000, "cliente desconhecido")]
+    (pedido("davi", "é" * 64), 5000, "cliente desconhecido"),
+]
 SEM_O_QUE_O_WINDOWS_NAO_TEM = """
 import os, signal, subprocess, sys
 sys.modules["fcntl"] = None
@@ -51,8 +64,10 @@ def test_os_mesmos_pedidos_terminam_com_os_mesmos_bytes(saga):
     if not WINDOWS:
         fingir(saga, SEM_O_QUE_O_WINDOWS_NAO_TEM)
         saga.ambiente |= {  # e um open() sem encoding passa a ser um erro
-            "PYTHONIOENCODING": "cp1252", "PYTHONWARNDEFAULTENCODING": "1",
-            "PYTHONWARNINGS": "error::EncodingWarning"}
+            "PYTHONIOENCODING": "cp1252",
+            "PYTHONWARNDEFAULTENCODING": "1",
+            "PYTHONWARNINGS": "error::EncodingWarning",
+        }
     juntos(saga.rodar, [f"{programa} --limpar" for programa in ALAS])  # com os produtos de antes
     for ala in ALAS.values():
         editar(saga, f"{ala}estoque.py", "('livro', 100", "('cd', 5, 5), ('livro', 100")
@@ -65,15 +80,22 @@ def test_os_mesmos_pedidos_terminam_com_os_mesmos_bytes(saga):
     assert "tudo certo" in saga.rodar(f"{LANCADOR} --sem-pedido --ate-concluir")
     estado, outro = juntos(saga.rodar, [f"{programa} --estado" for programa in ALAS])
     assert estado == outro
-    finais = [("p-1", 10000, None), ("p-2", 1350000, SEM_ESTOQUE),
-              ("p-3", 20000, "saldo insuficiente"), ("p-4", 2500, SEM_ENTREGA),
-              *((no_limite["id"], total, motivo) for no_limite, total, motivo in NO_LIMITE)]
+    finais = [
+        ("p-1", 10000, None),
+        ("p-2", 1350000, SEM_ESTOQUE),
+        ("p-3", 20000, "saldo insuficiente"),
+        ("p-4", 2500, SEM_ENTREGA),
+        *((no_limite["id"], total, motivo) for no_limite, total, motivo in NO_LIMITE),
+    ]
     assert json.loads(estado) == {
         "clientes": {"ana": 0, "bruno": 10000, "carla": 93000},
         "envios": {id: "despachado" for id, _, motivo in finais if not motivo},
-        "pedidos": {id: {"estado": "cancelado" if motivo else "concluido", "motivo": motivo,
-                         "total": total} for id, total, motivo in finais},
-        "produtos": {"livro": 80, "caneca": 49, "cd": 0, "teclado": 10, "notebook": 0}}
+        "pedidos": {
+            id: {"estado": "cancelado" if motivo else "concluido", "motivo": motivo, "total": total}
+            for id, total, motivo in finais
+        },
+        "produtos": {"livro": 80, "caneca": 49, "cd": 0, "teclado": 10, "notebook": 0},
+    }
 
     for programa, ala in (MONOLITO, ALAS[MONOLITO]), (ESTOQUE, ALAS[LANCADOR]):
         # Se uma tabela mudou, o programa diz isso numa linha e dá um comando que funciona.
@@ -111,7 +133,8 @@ DESMENTIDOS = [  # p-1 levou dois livros: (garantia, dono, o estrago, o que apar
     ("atomicidade", "pedidos", "DELETE FROM pedidos", "pedido p-1, estado nenhum, vale em estoque"),
     ("atomicidade", "envio", "DELETE FROM envios", "vale em estoque.db e pagamentos.db\n"),
     ("atomicidade", "pedidos", "UPDATE pedidos SET pedido = 'x'", "pedido x, estado concluido"),
-    ("término", "pedidos", "INSERT INTO pedidos VALUES ('x', '', 0, 'pendente', '')", "x, estado")]
+    ("término", "pedidos", "INSERT INTO pedidos VALUES ('x', '', 0, 'pendente', '')", "x, estado"),
+]
 
 
 def test_o_veredito_acha_o_que_se_estraga_a_mao(loja, capsys, monkeypatch):
@@ -130,8 +153,10 @@ def test_o_veredito_acha_o_que_se_estraga_a_mao(loja, capsys, monkeypatch):
 def test_o_veredito_olha_de_novo_com_pedidos_a_caminho(loja, monkeypatch):
     loja.rodar(MONOLITO)
     loja.sql("monolito/estoque", "UPDATE produtos SET quantidade = quantidade - 1")
-    monkeypatch.setattr("comum.invariantes.time.sleep", lambda _: loja.sql(
-        "monolito/estoque", "UPDATE produtos SET quantidade = quantidade + 1"))
+    monkeypatch.setattr(
+        "comum.invariantes.time.sleep",
+        lambda _: loja.sql("monolito/estoque", "UPDATE produtos SET quantidade = quantidade + 1"),
+    )
     assert veredito(ler_todos(loja.dados / "monolito", TABELAS), [])
 
 
@@ -143,9 +168,19 @@ FORA = {  # campo: pedidos com erro nele
     "produto": [pedido("x", produto=ruim) for ruim in ("", "x" * 65, 7)],
     "quantidade": [pedido("x", quantidade=ruim) for ruim in (0, -1, 1001, 1.0, "1", True)],
     "cep": [pedido("x", cep=ruim) for ruim in ("1310-100", "013101000", "٠١٣١٠١٠٠", 1310100)],
-    "itens": [pedido("x") | {"itens": ruim} for ruim in (
-        [], {}, ["livro"], [UM_DE_CADA[0] | {"cor": "azul"}], UM_DE_CADA * 2, UM_DE_CADA * 17)],
-    "não conheço o campo 'total'": [pedido("x") | {"total": 5000}]}
+    "itens": [
+        pedido("x") | {"itens": ruim}
+        for ruim in (
+            [],
+            {},
+            ["livro"],
+            [UM_DE_CADA[0] | {"cor": "azul"}],
+            UM_DE_CADA * 2,
+            UM_DE_CADA * 17,
+        )
+    ],
+    "não conheço o campo 'total'": [pedido("x") | {"total": 5000}],
+}
 
 
 @pytest.mark.parametrize("campo", FORA)
@@ -157,8 +192,10 @@ def test_um_pedido_fora_do_limite_diz_o_campo(campo):
 
 def test_por_uma_linha_ruim_nenhum_pedido_entra(loja):
     ruim = em_linhas(pedido("x"), {"id": "y"})
-    for dito in juntos(lambda programa: loja.rodar(f"{programa} --arquivo -", 2, ruim),
-                       [MONOLITO, LANCADOR, PEDIDOS]):
+    for dito in juntos(
+        lambda programa: loja.rodar(f"{programa} --arquivo -", 2, ruim),
+        [MONOLITO, LANCADOR, PEDIDOS],
+    ):
         assert dito.endswith("-, linha 2: falta o campo cliente\n")
     formatado = json.dumps(pedido("x"), indent=4)  # como o VS Code deixa
     assert "numa linha só" in loja.rodar(f"{MONOLITO} --arquivo -", 2, formatado)
@@ -169,11 +206,15 @@ def test_por_uma_linha_ruim_nenhum_pedido_entra(loja):
 DE_PEDIDOS = "--passo --cenario --cliente --produto --quantidade --cep --pedidos --arquivo --id "
 OPCOES = {  # as do contrato, além de --dados
     MONOLITO: DE_PEDIDOS + "--estado --limpar --recuperar --sem-recuperar --em-duvida --cair-em "
-                           "--fora-do-ar",
+    "--fora-do-ar",
     LANCADOR: DE_PEDIDOS + "--estado --limpar --sem-pedido --ate-concluir",
     PEDIDOS: DE_PEDIDOS + "--sem-pedido --so-enviar",
-    ESTOQUE: "--passo", PAGAMENTOS: "--passo", ENVIO: "--passo",
-    "microsservicos/rabbitmq.py": "", "microsservicos/rastro.py": ""}
+    ESTOQUE: "--passo",
+    PAGAMENTOS: "--passo",
+    ENVIO: "--passo",
+    "microsservicos/rabbitmq.py": "",
+    "microsservicos/rastro.py": "",
+}
 
 
 def test_a_ajuda_diz_as_opcoes_do_contrato(loja):
@@ -185,8 +226,9 @@ def test_a_ajuda_diz_as_opcoes_do_contrato(loja):
 def test_um_python_antigo_ou_sem_o_pika_diz_o_que_falta(loja):
     copiar_projeto(loja)
     (loja.raiz / "microsservicos/pika.py").write_text("raise SystemExit", "utf-8")  # de um aluno
-    assert re.search("^falta o pika 1.5 .*\n.*pip install -r requirements.txt\n$",
-                     loja.rodar(ESTOQUE, status=2))
+    assert re.search(
+        "^falta o pika 1.5 .*\n.*pip install -r requirements.txt\n$", loja.rodar(ESTOQUE, status=2)
+    )
     fingir(loja, "import sys; sys.version, sys.version_info = '3.9.6 (default)', (3, 9, 6)")
     assert loja.rodar(LANCADOR, 2) == "use o Python 3.10 ou mais novo: este é o 3.9.6\n"
 
@@ -203,8 +245,9 @@ sqlite3.connect = functools.partial(sqlite3.connect, factory=SemTravas)
 def test_uma_pasta_de_rede_em_que_nada_se_trava(loja):
     """Ali, parece que outro programa está sempre usando a pasta."""
     fingir(loja, SEM_TRAVAS)
-    for dito in juntos(lambda programa: loja.rodar(programa, 2),
-                       [MONOLITO, ESTOQUE, f"{LANCADOR} --estado"]):
+    for dito in juntos(
+        lambda programa: loja.rodar(programa, 2), [MONOLITO, ESTOQUE, f"{LANCADOR} --estado"]
+    ):
         assert dito.startswith(f"o SQLite não consegue trabalhar em {loja.dados} ")
 
 

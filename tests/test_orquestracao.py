@@ -12,7 +12,17 @@ import pytest
 
 from comum import banco
 from conftest import (
-    PRAZO, SAGAS, WINDOWS, Programa, copiar_projeto, editar, esperar, fingir, juntos, so_linux)
+    PRAZO,
+    SAGAS,
+    WINDOWS,
+    Programa,
+    copiar_projeto,
+    editar,
+    esperar,
+    fingir,
+    juntos,
+    so_linux,
+)
 from coreografia import EVENTOS, SERVICOS
 from rabbitmq import URL, AMQPError, porta_livre
 
@@ -23,13 +33,16 @@ NINGUEM = "amqp://127.0.0.2:1/"  # ninguém responde ali
 
 # --- o que ele digita e o que você digita nele ---
 
+
 def test_cada_comando_que_ele_imprime_digitado_como_esta_funciona(saga):
     saga.ambiente["RABBITMQ_URL"] = f"{NINGUEM},{URL}"  # um cluster com uma máquina fora do ar
     dito = saga.rodar(f"{LANCADOR} --ate-concluir")
     assert dito.startswith("Não participo da saga") and "usando o que responde" in dito
     enviar, *cinco = re.findall("^  (python .*)", dito, re.M)
     assert re.findall(r"(\w+)\.py", " ".join(cinco)) == [
-        "rabbitmq", *(f"servico_{nome}" for nome in SERVICOS)]
+        "rabbitmq",
+        *(f"servico_{nome}" for nome in SERVICOS),
+    ]
     _, pedidos, *_ = programas = [saga.abrir(comando) for comando in cinco]
     for programa in programas:
         programa.stdin.close()  # isso só encerra um programa com --passo ou sob o lançador
@@ -41,7 +54,8 @@ ERROS = {  # o que entra no fim de uma função de Estoque: o que aparece
     # Nem todo TimeoutError é do RabbitMQ.
     "print('imprimi'); __import__('logging').warning('avisei'); raise TimeoutError": "^TimeoutErr",
     "return None": "a resposta a pagamento.recusado foi None",
-    "return 'estoque.recusado', pedido": "abaixo"}  # na tabela, está acima do que ela ouviu
+    "return 'estoque.recusado', pedido": "abaixo",
+}  # na tabela, está acima do que ela ouviu
 
 
 def test_um_nome_mata_e_inicia_e_quem_errou_espera_que_o_corrijam(saga):
@@ -121,12 +135,15 @@ FINS = [  # (se é num terminal, o que acaba com ele)
     (False, lambda lancador: lancador.kill()),
     (True, lambda lancador: lancador.kill()),  # a janela fechada
     (False, lambda lancador: lancador.terminate()),
-    (False, lambda lancador: lancador.send_signal(signal.SIGHUP))]
+    (False, lambda lancador: lancador.send_signal(signal.SIGHUP)),
+]
 
 
 @so_linux
-@pytest.mark.parametrize("ritmo, quantos", [
-    (0.2, 2), *(pytest.param(n / 10, 5, marks=pytest.mark.longo) for n in range(2, 30, 7))])
+@pytest.mark.parametrize(
+    "ritmo, quantos",
+    [(0.2, 2), *(pytest.param(n / 10, 5, marks=pytest.mark.longo) for n in range(2, 30, 7))],
+)
 def test_acabe_como_acabar_nao_deixa_processo_no_nem_pasta(loja, ritmo, quantos):
     lancadores = []
     for n, (terminal, _) in enumerate(FINS[:quantos]):
@@ -145,8 +162,12 @@ def test_acabe_como_acabar_nao_deixa_processo_no_nem_pasta(loja, ritmo, quantos)
 @pytest.mark.longo
 def test_quem_para_os_testes_no_vs_code_tambem_nao_deixa_nada(loja):
     """O botão dele manda um SIGTERM."""
-    testes = Programa([sys.executable, "-m", "pytest", "tests/test_saga.py"],
-                      loja.dados.with_name("tela"), cwd=loja.raiz, env=loja.ambiente)
+    testes = Programa(
+        [sys.executable, "-m", "pytest", "tests/test_saga.py"],
+        loja.dados.with_name("tela"),
+        cwd=loja.raiz,
+        env=loja.ambiente,
+    )
     esperar(lambda: loja.vivos("rabbitmq.py"), "o primeiro programa que eles iniciam")
     testes.terminate()
     esperar(lambda: not loja.vivos(), "o fim de tudo o que os testes iniciaram")
@@ -164,6 +185,7 @@ def test_um_rabbitmq_que_morre_enquanto_liga_nao_deixa_um_epmd(loja):
 
 
 # --- --limpar e o nome da loja ---
+
 
 def test_limpar_so_apaga_o_que_e_desta_loja_e_com_ela_parada(saga):
     loja = f"turma d'{os.urandom(3).hex()}"
@@ -202,8 +224,9 @@ def test_uma_copia_ou_um_backup_nao_recebe_os_eventos_de_outro_dia(saga):
     saga.fechar()
     shutil.copytree(saga.dados, copia.dados)
     backup.rodar(f"{ENVIAR} --cliente carla")  # outro p-1
-    ditos = juntos(lambda loja: loja.rodar(f"{LANCADOR} --sem-pedido --ate-concluir"),
-                   [saga, copia, backup])
+    ditos = juntos(
+        lambda loja: loja.rodar(f"{LANCADOR} --sem-pedido --ate-concluir"), [saga, copia, backup]
+    )
     assert all(re.search(r"concluido\nVeredito: .* tudo certo", dito) for dito in ditos)
     assert (90000,) in backup.sql("microsservicos/pagamentos", "SELECT saldo FROM clientes")
 
@@ -215,7 +238,7 @@ def test_oito_que_abrem_a_loja_no_mesmo_instante_lhe_dao_um_so_nome(loja):
 
     nomes = set()
     for _ in range(20):
-        nome, = {*juntos(abrir, range(8))}
+        (nome,) = {*juntos(abrir, range(8))}
         nomes.add(nome)
         banco._TRAVAS.clear()
         gc.collect()  # fecha as travas, como se todos morressem

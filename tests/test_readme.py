@@ -19,15 +19,25 @@ from rabbitmq import porta_livre
 
 RESPOSTAS = ".gabarito/respostas.md"  # uma cópia sem as pastas escondidas não as tem
 CAMINHO = {"PATH": f"{os.path.dirname(sys.executable)}{os.pathsep}{os.environ['PATH']}"}
-PAGINAS = {pagina: (RAIZ / pagina).read_text("utf-8") for pagina in (
-    "README.md", "monolito/README.md", "microsservicos/README.md", "tests/aula/README.md",
-    "tests/aula/exercicios.md", RESPOSTAS) if (RAIZ / pagina).exists()}
+PAGINAS = {
+    pagina: (RAIZ / pagina).read_text("utf-8")
+    for pagina in (
+        "README.md",
+        "monolito/README.md",
+        "microsservicos/README.md",
+        "tests/aula/README.md",
+        "tests/aula/exercicios.md",
+        RESPOSTAS,
+    )
+    if (RAIZ / pagina).exists()
+}
 DIGITA = re.compile(r"^```sh\n(.*?)\n```$", re.M | re.S)
 PECA = re.compile(
     r"^```sh\n(?P<digita>.*?)\n```$|^```\w+\n.*?\n```$|^```\n(?P<mostra>.*?)\n```$"
     r"|Em\s`(?P<arquivo>[^`]+)`,\stroque\s`(?P<certo>[^`]+)`\spor\s`(?P<errado>[^`]+)`"
     r"|(?:(?P<tecla>Ctrl-C|só\sEnter|Enter)\sem\s)?\*\*(?P<terminal>Comandos|Saga)\*\*",
-    re.M | re.S)
+    re.M | re.S,
+)
 
 
 class Terminal(Programa):
@@ -36,8 +46,12 @@ class Terminal(Programa):
     def __init__(self, loja: Loja, nome: str):
         # Em /tmp, um RabbitMQ ligado aqui apaga a pasta dele sem atrapalhar o fim do teste.
         ambiente = loja.ambiente | CAMINHO | {"PS1": "", "TMPDIR": "/tmp"}
-        super().__init__([*JANELA, "sh", "-i"], loja.dados.with_name(f"terminal {nome}"),
-                         cwd=loja.raiz, env=ambiente)
+        super().__init__(
+            [*JANELA, "sh", "-i"],
+            loja.dados.with_name(f"terminal {nome}"),
+            cwd=loja.raiz,
+            env=ambiente,
+        )
         loja.programas.append(self)
         self.lidas = 0
         self.largar()  # antes disso, um Ctrl-C mataria o shell
@@ -52,7 +66,7 @@ class Terminal(Programa):
         padrao = re.compile(".*".join(map(re.escape, esperada.split("…"))))
 
         def veio() -> bool:
-            for numero, linha in enumerate(self.linhas[self.lidas:], self.lidas + 1):
+            for numero, linha in enumerate(self.linhas[self.lidas :], self.lidas + 1):
                 if padrao.fullmatch(linha.rstrip()):
                     self.lidas = numero
                     return True
@@ -82,9 +96,14 @@ def seguir(loja: Loja, texto: str) -> None:
 
 def colar(loja: Loja, texto: str) -> str:
     """Roda num shell todos os blocos `sh` do texto e devolve o que aparece."""
-    return subprocess.run(["sh", "-c", "\n".join(DIGITA.findall(texto))], cwd=loja.raiz,
-                          env=loja.ambiente | CAMINHO, stdin=subprocess.DEVNULL,
-                          stdout=subprocess.PIPE, encoding="utf-8").stdout
+    return subprocess.run(
+        ["sh", "-c", "\n".join(DIGITA.findall(texto))],
+        cwd=loja.raiz,
+        env=loja.ambiente | CAMINHO,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        encoding="utf-8",
+    ).stdout
 
 
 @pytest.fixture
@@ -116,8 +135,10 @@ def test_links_das_paginas_levam_a_algum_lugar():
             if arquivo.endswith(RESPOSTAS) and RESPOSTAS not in PAGINAS:
                 continue
             assert destino.exists(), (pagina, arquivo)
-            titulos = [re.sub(r"[^\w -]", "", linha).strip().lower().replace(" ", "-")
-                       for linha in re.findall("^#+ .*", destino.read_text("utf-8"), re.M)]
+            titulos = [
+                re.sub(r"[^\w -]", "", linha).strip().lower().replace(" ", "-")
+                for linha in re.findall("^#+ .*", destino.read_text("utf-8"), re.M)
+            ]
             assert not titulo or titulo in titulos, (pagina, titulo)
 
 

@@ -44,16 +44,22 @@ def existe(loja, fila: str) -> bool:
 
 # --- os eventos ---
 
+
 def test_os_eventos_sao_os_da_tabela(saga):
     saga.ligar(*SERVICOS)
-    copia, = saga.ligar("envio")
+    (copia,) = saga.ligar("envio")
     assert copia.disse("ouvindo a fila .*outras conexões ouvindo: 1")
     with saga.canal() as canal:
         ouvidos = []
         fila = canal.queue_declare("", exclusive=True).method.queue
         canal.queue_bind(fila, saga.nome, "#")
-        canal.basic_consume(fila, lambda _, metodo, propriedades, corpo: ouvidos.append(
-            (metodo.routing_key, propriedades, corpo)), auto_ack=True)
+        canal.basic_consume(
+            fila,
+            lambda _, metodo, propriedades, corpo: ouvidos.append(
+                (metodo.routing_key, propriedades, corpo)
+            ),
+            auto_ack=True,
+        )
         saga.rodar(f"{ENVIAR} --cenario todos")
         esperar(lambda: len(ouvidos) == 20, "os vinte eventos")
         for n, tipos in enumerate(SAGAS.values(), 1):
@@ -61,7 +67,12 @@ def test_os_eventos_sao_os_da_tabela(saga):
             assert [chave for chave, _, _ in da_saga] == tipos
             for (_, p, corpo), tipo in zip(da_saga, tipos):
                 assert (p.message_id, p.type, p.app_id, p.content_type, p.delivery_mode) == (
-                    f"p-{n}:{tipo}", tipo, EVENTOS[tipo][0], "application/json", 2)
+                    f"p-{n}:{tipo}",
+                    tipo,
+                    EVENTOS[tipo][0],
+                    "application/json",
+                    2,
+                )
                 conteudo = json.loads(corpo)
                 assert conteudo.keys() == {"id", "cliente", "itens", "cep", "total", "motivo"}
                 assert (conteudo["motivo"] is None) == (tipo in SAGAS["sucesso"])
@@ -75,13 +86,17 @@ LIXO = [  # (id da mensagem, corpo, o que a tela diz dela)
     ("y:pedido.criado", json.dumps(BOM), "o pedido é outro: x"),
     ("x:pedido.criado", json.dumps(BOM | {"total": 0.5}), "total: "),
     ("x:pedido.criado", json.dumps(BOM | {"motivo": "\ud800"}), "motivo: "),
-    ("x:pedido.criado", json.dumps(pedido("x")), "KeyError")]
+    ("x:pedido.criado", json.dumps(pedido("x")), "KeyError"),
+]
 
 
 def test_outro_programa_no_lugar_de_pedidos_e_o_que_nao_se_entende_vai_para_as_mortas(saga):
-    estoque, = saga.ligar("estoque")
-    publicar(saga, *[("pedido.criado", id, corpo) for id, corpo, _ in LIXO],
-             ("pedido.criado", "x:pedido.criado", json.dumps(BOM)))
+    (estoque,) = saga.ligar("estoque")
+    publicar(
+        saga,
+        *[("pedido.criado", id, corpo) for id, corpo, _ in LIXO],
+        ("pedido.criado", "x:pedido.criado", json.dumps(BOM)),
+    )
     estoque.esperar_dizer("^x .* estoque.reservado")
     assert all(estoque.disse(diz) for _, _, diz in LIXO)
     esperar(lambda: saga.mensagens("estoque.mortas") == len(LIXO), "as mensagens mortas")
@@ -95,21 +110,32 @@ def test_numa_loja_aberta_nenhuma_fila_perde_a_validade(saga):
     saga.rodar(ENVIAR)
     publicar(saga, ("pedido.criado", "lixo", "{}"))
     with saga.canal() as canal:  # uma fila igual, que ninguém usa
-        canal.queue_declare(f"{saga.nome}.sem-uso", durable=True, arguments={
-            "x-queue-type": "quorum", "x-expires": 4000})
+        canal.queue_declare(
+            f"{saga.nome}.sem-uso",
+            durable=True,
+            arguments={"x-queue-type": "quorum", "x-expires": 4000},
+        )
     esperar(lambda: not existe(saga, "sem-uso"), "o fim da fila sem uso")
     esperar(lambda: saga.mensagens("pagamentos") and saga.mensagens("estoque.mortas"), "as duas")
 
 
-FIDELIDADE, DELA = "microsservicos/servico_fidelidade.py", """from consumidor import servir
+FIDELIDADE, DELA = (
+    "microsservicos/servico_fidelidade.py",
+    """from consumidor import servir
 servir("fidelidade", "", {
-    "envio.despachado": lambda banco, pedido: ("pontos.creditados", pedido)}, "Fidelidade")"""
+    "envio.despachado": lambda banco, pedido: ("pontos.creditados", pedido)}, "Fidelidade")""",
+)
 
 
 def test_um_quinto_servico_e_dois_grupos_com_tabelas_diferentes_na_mesma_loja(saga):
     """Pedidos também ouve o evento: se alguém desligasse Fidelidade, ninguém perceberia."""
-    editar(saga, COREOGRAFIA, '"envio.despachado": ("envio", ["pedidos"])', '"envio.despachado": '
-           '("envio", ["pedidos", "fidelidade"]), "pontos.creditados": ("fidelidade", [])')
+    editar(
+        saga,
+        COREOGRAFIA,
+        '"envio.despachado": ("envio", ["pedidos"])',
+        '"envio.despachado": '
+        '("envio", ["pedidos", "fidelidade"]), "pontos.creditados": ("fidelidade", [])',
+    )
     (saga.raiz / FIDELIDADE).write_text(DELA, "utf-8")
     _, fidelidade = saga.ligar("pedidos", "fidelidade")
     editar(saga, COREOGRAFIA, '["pedidos", "fidelidade"]', '["pedidos"]')
@@ -121,11 +147,15 @@ def test_um_quinto_servico_e_dois_grupos_com_tabelas_diferentes_na_mesma_loja(sa
     esperar(lambda: saga.mensagens("fidelidade"), "o evento que ela já não vai entender")
 
     assert "sobra envio.despachado no OUVE" in saga.rodar(FIDELIDADE, status=2)
-    editar(saga, COREOGRAFIA, '"pedido.concluido": ("pedidos", [])',
-           '"pedido.concluido": ("pedidos", ["fidelidade"])')
+    editar(
+        saga,
+        COREOGRAFIA,
+        '"pedido.concluido": ("pedidos", [])',
+        '"pedido.concluido": ("pedidos", ["fidelidade"])',
+    )
     assert "falta pedido.concluido no OUVE" in saga.rodar(FIDELIDADE, status=2)
     editar(saga, FIDELIDADE, "envio.despachado", "pedido.concluido")
-    fidelidade, = saga.ligar("fidelidade")  # ela mesma desliga o que não ouve mais
+    (fidelidade,) = saga.ligar("fidelidade")  # ela mesma desliga o que não ouve mais
     fidelidade.esperar_dizer("não entendi p-2:envio.despachado")
     fidelidade.matar()
     publicar(saga, ("envio.despachado", "x:envio.despachado", "{}"))
@@ -135,6 +165,7 @@ def test_um_quinto_servico_e_dois_grupos_com_tabelas_diferentes_na_mesma_loja(sa
 
 
 # --- uma fila, vista de dentro de um serviço ---
+
 
 def evento(id: str, tipo: str) -> Evento:
     return Evento(f"{id}:{tipo}", json.dumps({**pedido(id), "total": 5000, "motivo": None}))
@@ -171,8 +202,11 @@ def test_o_que_o_broker_recusa_ou_devolve_nao_foi_publicado(saga, filas):
     with saga.canal() as canal:
         nome = f"{estoque.loja}.pagamentos"
         canal.queue_delete(nome)
-        canal.queue_declare(nome, durable=True, arguments={
-            "x-queue-type": "quorum", "x-max-length": 9, "x-overflow": "reject-publish"})
+        canal.queue_declare(
+            nome,
+            durable=True,
+            arguments={"x-queue-type": "quorum", "x-max-length": 9, "x-overflow": "reject-publish"},
+        )
         canal.queue_bind(nome, estoque.loja, "estoque.reservado")
         with pytest.raises(rabbitmq.AMQPError, match="cheia"):
             for _ in range(99):  # o limite demora um instante a valer
@@ -194,6 +228,7 @@ def test_um_servico_que_o_rabbitmq_esqueceu_percebe(filas):
 
 
 # --- o RabbitMQ recusa, perde e morre ---
+
 
 def test_um_rabbitmq_que_nao_deixa_entrar_ou_que_nao_esta_instalado(saga):
     editar(saga, RABBITMQ, "SERVIDORES = (", "SERVIDORES = () and (")
@@ -245,7 +280,7 @@ def test_o_rabbitmq_dorme_vinte_segundos_e_ninguem_morre(loja, monkeypatch):
     programas = [loja.abrir(RABBITMQ, ate="pronto"), *loja.ligar(*SERVICOS)]
     conexao = rabbitmq.conectar()
     monkeypatch.setattr(rabbitmq, "conectar", lambda: conexao)
-    no, = loja.vivos("beam.smp")
+    (no,) = loja.vivos("beam.smp")
     os.kill(no, signal.SIGSTOP)
     loja.rodar(ENVIAR)
     turma = loja.outra("turma")

@@ -28,10 +28,12 @@ def _experimentar(dados: Path) -> None:
         with TemporaryDirectory(dir=dados, ignore_cleanup_errors=True) as prova:
             with closing(sqlite3.connect(f"{prova}/prova.db", timeout=0)) as banco:
                 banco.executescript(
-                    "PRAGMA journal_mode = WAL; BEGIN EXCLUSIVE; CREATE TABLE prova (x)")
+                    "PRAGMA journal_mode = WAL; BEGIN EXCLUSIVE; CREATE TABLE prova (x)"
+                )
     except (OSError, sqlite3.OperationalError) as erro:
-        recusar(f"o SQLite não consegue trabalhar em {dados} ({erro}): escolha outra pasta com "
-                "--dados")
+        recusar(
+            f"o SQLite não consegue trabalhar em {dados} ({erro}): escolha outra pasta com --dados"
+        )
 
 
 def abrir(arquivo: Path, tabelas: str) -> sqlite3.Connection:
@@ -46,16 +48,20 @@ def abrir(arquivo: Path, tabelas: str) -> sqlite3.Connection:
     existentes = _definicoes(banco)
     if any(existentes.get(nome, sql) != sql for nome, sql in pedidas.items()):
         programa = "monolito/app.py" if arquivo.parent.name == "monolito" else "orquestracao.py"
-        recusar(f"{arquivo} foi criado com outras tabelas. Para começar do zero:\n"
-                f"  {comando(programa, '--limpar', dados=arquivo.parents[1])}")
+        recusar(
+            f"{arquivo} foi criado com outras tabelas. Para começar do zero:\n"
+            f"  {comando(programa, '--limpar', dados=arquivo.parents[1])}"
+        )
     banco.executescript(f"BEGIN IMMEDIATE; {tabelas}; COMMIT; PRAGMA journal_mode = WAL")
     return banco
 
 
 def _definicoes(banco: sqlite3.Connection) -> dict[str, str]:
     """{tabela: como ela foi escrita, sem espaços nem comentários}."""
-    return {nome: re.sub(r"--.*|\s", "", sql) for nome, sql in
-            banco.execute("SELECT name, sql FROM sqlite_master WHERE type = 'table'")}
+    return {
+        nome: re.sub(r"--.*|\s", "", sql)
+        for nome, sql in banco.execute("SELECT name, sql FROM sqlite_master WHERE type = 'table'")
+    }
 
 
 @contextmanager
@@ -83,6 +89,7 @@ def ler_todos(pasta: Path, tabelas: dict[str, str]) -> sqlite3.Connection:
 
 
 # --- quem trabalha numa pasta ---
+
 
 def ocupar(pasta: Path) -> None:
     """Até este processo morrer, a pasta é só dele."""
@@ -149,8 +156,11 @@ def recomecar(pasta: Path, tabelas: dict[str, str]) -> None:
 
     Apaga a pasta inteira ou nada: primeiro renomeia de uma vez, e só depois apaga.
     """
-    alheios = [arquivo.name for arquivo in pasta.glob("*") if ".db" not in arquivo.name
-               and arquivo.name != "coordenador.log"]
+    alheios = [
+        arquivo.name
+        for arquivo in pasta.glob("*")
+        if ".db" not in arquivo.name and arquivo.name != "coordenador.log"
+    ]
     if alheios:  # --dados . é a pasta do próprio código
         recusar(f"nada foi apagado: {pasta} tem arquivos que não são da loja, como {alheios[0]}")
     apagada = pasta.with_name(f"{pasta.name}.apagada")

@@ -20,16 +20,24 @@ ESTADO = """SELECT json_object(
 # Garantia: (o que aconteceu, se ela não vale; a consulta que mostra em que linhas e em que banco).
 # Um pedido que ainda não terminou pode valer só para uma parte dos donos.
 GARANTIAS = {
-    "estoque": ("inicial não bate com quantidade + o que os pedidos têm", """
+    "estoque": (
+        "inicial não bate com quantidade + o que os pedidos têm",
+        """
         SELECT 'estoque.db' AS em, produto, p.quantidade, inicial - p.quantidade AS faltam,
                ifnull(sum(r.quantidade), 0) AS reservados
           FROM produtos p LEFT JOIN reservas r USING (produto) GROUP BY produto
-        HAVING p.quantidade < 0 OR faltam <> reservados"""),
-    "dinheiro": ("inicial não bate com saldo + o que os pedidos pagaram", """
+        HAVING p.quantidade < 0 OR faltam <> reservados""",
+    ),
+    "dinheiro": (
+        "inicial não bate com saldo + o que os pedidos pagaram",
+        """
         SELECT 'pagamentos.db' AS em, cliente, inicial, saldo, ifnull(sum(c.total), 0) AS pago
           FROM clientes LEFT JOIN cobrancas c USING (cliente) GROUP BY cliente
-        HAVING saldo < 0 OR inicial <> saldo + pago"""),
-    "atomicidade": ("um pedido terminou só para uma parte dos donos", """
+        HAVING saldo < 0 OR inicial <> saldo + pago""",
+    ),
+    "atomicidade": (
+        "um pedido terminou só para uma parte dos donos",
+        """
         WITH partes AS (
             SELECT DISTINCT pedido, 'estoque.db' AS parte FROM reservas
             UNION ALL SELECT pedido, 'pagamentos.db' FROM cobrancas
@@ -39,9 +47,13 @@ GARANTIAS = {
           FROM partes LEFT JOIN pedidos USING (pedido) GROUP BY pedido
         HAVING estado IS NULL OR estado = 'cancelado' OR (estado = 'concluido' AND count(*) < 3)
         UNION ALL SELECT 'pedidos.db', pedido, estado, 'nenhum outro' FROM pedidos
-         WHERE estado = 'concluido' AND pedido NOT IN (SELECT pedido FROM partes)"""),
-    "término": ("um pedido ainda não terminou", """
-        SELECT 'pedidos.db' AS em, pedido, estado FROM pedidos WHERE estado = 'pendente'"""),
+         WHERE estado = 'concluido' AND pedido NOT IN (SELECT pedido FROM partes)""",
+    ),
+    "término": (
+        "um pedido ainda não terminou",
+        """
+        SELECT 'pedidos.db' AS em, pedido, estado FROM pedidos WHERE estado = 'pendente'""",
+    ),
 }
 
 
@@ -53,10 +65,12 @@ def estado(bancos: sqlite3.Connection) -> str:
 
 def mostrar_finais(bancos: sqlite3.Connection, ids: list[str]) -> None:
     """Diz como cada pedido terminou ou, se são muitos, quantos terminaram de cada jeito."""
-    finais = bancos.execute("""
+    finais = bancos.execute(
+        """
         SELECT value, total, ifnull(estado, 'não foi registrado'), motivo
           FROM json_each(?) LEFT JOIN pedidos ON pedido = value ORDER BY key""",
-                            (json.dumps(ids),)).fetchall()
+        (json.dumps(ids),),
+    ).fetchall()
     if len(finais) <= POUCOS:
         for id, total, como, motivo in finais:
             motivo = f": {motivo}" if motivo else ""

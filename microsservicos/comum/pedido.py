@@ -22,11 +22,13 @@ CENARIOS = {  # o cliente, o produto, a quantidade e o CEP
 
 # --- um pedido ---
 
+
 def conferir(pedido: dict) -> None:
     """Se o pedido não está bem formado, levanta ValueError, que diz o campo errado.
 
     O id pode faltar: quem grava o pedido cria um.
     """
+
     def exigir(certo: object, conselho: str) -> None:
         if not certo:
             raise ValueError(conselho)
@@ -36,18 +38,24 @@ def conferir(pedido: dict) -> None:
         exigir(campo in pedido, f"falta o campo {campo}")
     for campo in pedido:
         exigir(campo in ("id", "cliente", "itens", "cep"), f"não conheço o campo {campo!r}")
-    exigir(_casa("[A-Za-z0-9._-]{1,64}", pedido.get("id", "p-1")),
-           "id: use de 1 a 64 caracteres entre A-Z a-z 0-9 . _ -")
+    exigir(
+        _casa("[A-Za-z0-9._-]{1,64}", pedido.get("id", "p-1")),
+        "id: use de 1 a 64 caracteres entre A-Z a-z 0-9 . _ -",
+    )
     exigir(_texto(pedido["cliente"]), "cliente: use de 1 a 64 caracteres")
     exigir(_casa("[0-9]{5}-?[0-9]{3}", pedido["cep"]), "cep: use oito dígitos, com ou sem hífen")
     itens = pedido["itens"]
     exigir(isinstance(itens, list) and 1 <= len(itens) <= 50, "itens: use de 1 a 50")
     for item in itens:
-        exigir(isinstance(item, dict) and item.keys() == {"produto", "quantidade"},
-               "itens: cada um só tem produto e quantidade")
+        exigir(
+            isinstance(item, dict) and item.keys() == {"produto", "quantidade"},
+            "itens: cada um só tem produto e quantidade",
+        )
         exigir(_texto(item["produto"]), "produto: use de 1 a 64 caracteres")
-        exigir(type(item["quantidade"]) is int and 1 <= item["quantidade"] <= 1000,
-               "quantidade: use um número inteiro de 1 a 1000")
+        exigir(
+            type(item["quantidade"]) is int and 1 <= item["quantidade"] <= 1000,
+            "quantidade: use um número inteiro de 1 a 1000",
+        )
     produtos = {item["produto"] for item in itens}
     exigir(len(produtos) == len(itens), "itens: não repita um produto")
 
@@ -83,27 +91,37 @@ def dizer_repetidos(ids: list[str]) -> None:
 
 # --- a linha de comando ---
 
+
 class Opcoes(argparse.ArgumentParser):
     """As opções de um programa. com_pedidos: se recebe pedidos. com_passo: se espera um Enter."""
 
     def __init__(self, descricao: str, com_pedidos: bool = False, com_passo: bool = False):
         super().__init__(description=descricao.partition("\n\n")[0])
-        self.add_argument("--dados", metavar="DIR", type=lambda pasta: Path(pasta).absolute(),
-                          default=DADOS, help="a pasta dos bancos de dados (o padrão é dados)")
+        self.add_argument(
+            "--dados",
+            metavar="DIR",
+            type=lambda pasta: Path(pasta).absolute(),
+            default=DADOS,
+            help="a pasta dos bancos de dados (o padrão é dados)",
+        )
         if com_passo:
-            self.add_argument("--passo", action="store_true",
-                              help="espera um Enter a cada passo")
+            self.add_argument("--passo", action="store_true", help="espera um Enter a cada passo")
         if com_pedidos:
             grupo = self.add_argument_group("pedidos")
-            grupo.add_argument("--cenario", metavar="NOME", choices=[*CENARIOS, "todos"],
-                               help=", ".join(CENARIOS) + " ou todos; o padrão é sucesso")
+            grupo.add_argument(
+                "--cenario",
+                metavar="NOME",
+                choices=[*CENARIOS, "todos"],
+                help=", ".join(CENARIOS) + " ou todos; o padrão é sucesso",
+            )
             grupo.add_argument("--cliente", help="um pedido seu: o que faltar vem do cenário")
             grupo.add_argument("--produto")
             grupo.add_argument("--quantidade", type=int)
             grupo.add_argument("--cep")
             grupo.add_argument("--pedidos", metavar="N", type=int, help="N vezes o mesmo pedido")
-            grupo.add_argument("--arquivo", metavar="F",
-                               help="um pedido JSON em cada linha; - é a entrada padrão")
+            grupo.add_argument(
+                "--arquivo", metavar="F", help="um pedido JSON em cada linha; - é a entrada padrão"
+            )
             grupo.add_argument("--id", help="o id do pedido; se forem vários, ID-1, ID-2...")
 
 
@@ -114,10 +132,17 @@ def pedidos_escolhidos(escolha: argparse.Namespace) -> list[dict]:
     pedidos = []
     for nome in CENARIOS if escolha.cenario == "todos" else [escolha.cenario or "sucesso"]:
         cliente, produto, quantidade, cep = CENARIOS[nome]
-        item = {"produto": produto if escolha.produto is None else escolha.produto,
-                "quantidade": quantidade if escolha.quantidade is None else escolha.quantidade}
-        pedidos.append({"cliente": cliente if escolha.cliente is None else escolha.cliente,
-                        "itens": [item], "cep": cep if escolha.cep is None else escolha.cep})
+        item = {
+            "produto": produto if escolha.produto is None else escolha.produto,
+            "quantidade": quantidade if escolha.quantidade is None else escolha.quantidade,
+        }
+        pedidos.append(
+            {
+                "cliente": cliente if escolha.cliente is None else escolha.cliente,
+                "itens": [item],
+                "cep": cep if escolha.cep is None else escolha.cep,
+            }
+        )
     if escolha.pedidos is not None:
         pedidos *= escolha.pedidos
     if escolha.id is not None:

@@ -52,6 +52,7 @@ DO_LANCADOR = bool(variavel("DO_LANCADOR"))  # se quem iniciou este programa foi
 
 # --- dizer ---
 
+
 def num_terminal() -> bool:
     """Diz se a saída é um terminal que entende os códigos de cor e de posição."""
     return sys.stdout.isatty() and not NO_IDLE and variavel("TERM") != "dumb"
@@ -72,7 +73,7 @@ def reais(centavos: int) -> str:
 
 def curto(texto: str, cabem: int) -> str:
     """O texto, cortado se passa de `cabem` letras."""
-    return texto if len(texto) <= cabem else texto[:cabem - 1] + "…"
+    return texto if len(texto) <= cabem else texto[: cabem - 1] + "…"
 
 
 def comando(programa: str, *opcoes: str, dados: Path = DADOS) -> str:
@@ -80,11 +81,13 @@ def comando(programa: str, *opcoes: str, dados: Path = DADOS) -> str:
     palavras = ["python", programa, *opcoes]
     if dados != DADOS:
         palavras += ["--dados", str(dados)]
-    return " ".join(palavra if re.fullmatch(r"[\w./:\\-]+", palavra) else f'"{palavra}"'
-                    for palavra in palavras)
+    return " ".join(
+        palavra if re.fullmatch(r"[\w./:\\-]+", palavra) else f'"{palavra}"' for palavra in palavras
+    )
 
 
 # --- o desenho ---
+
 
 class Raias:
     """Quem falou com quem: uma raia para cada um e uma mensagem em cada linha.
@@ -101,11 +104,19 @@ class Raias:
         letras = list("pedido".ljust(LARGURA))
         for nome, coluna in self.colunas.items():
             inicio = max(7, min(coluna - len(nome) // 2, LARGURA - len(nome)))
-            letras[inicio:inicio + len(nome)] = nome.capitalize()
+            letras[inicio : inicio + len(nome)] = nome.capitalize()
         return "".join(letras).rstrip()
 
-    def linha(self, inicio: str, de: str, para: str, texto: str, marcadas: Collection[str] = (),
-              traco: str = "─", nota: str = "") -> str:
+    def linha(
+        self,
+        inicio: str,
+        de: str,
+        para: str,
+        texto: str,
+        marcadas: Collection[str] = (),
+        traco: str = "─",
+        nota: str = "",
+    ) -> str:
         """Uma seta com o texto, `de` uma raia `para` outra. Na mesma, um ponto com o texto ao lado.
 
         inicio: o que vem antes das raias, em até 10 letras. nota: o que vem depois da seta, se
@@ -119,24 +130,26 @@ class Raias:
             letras[sai] = "●"
             texto = f" {curto(texto, 60)} "
             onde = sai + 1 if sai + len(texto) < LARGURA else sai - len(texto)
-            letras[onde:onde + len(texto)] = texto
+            letras[onde : onde + len(texto)] = texto
             return "".join(letras).rstrip()
         vao = abs(sai - chega) - 2  # uma coluna é da ponta da seta
         texto = f" {texto} " if len(texto) + 2 < vao else curto(texto, vao)
         meio = texto.center(vao, traco)
-        letras[min(sai, chega) + 1:max(sai, chega)] = meio + "►" if sai < chega else "◄" + meio
+        letras[min(sai, chega) + 1 : max(sai, chega)] = meio + "►" if sai < chega else "◄" + meio
         if letras[sai] == "│":
             letras[sai] = "├" if sai < chega else "┤"
         depois = max(sai, chega) + 1
         if nota and depois + len(nota) + 1 < LARGURA:
-            letras[depois:depois + len(nota) + 2] = f" {nota} "
+            letras[depois : depois + len(nota) + 2] = f" {nota} "
         return "".join(letras).rstrip()
 
 
 # --- o teclado ---
 
+
 def ler_linhas(chegou: Callable[[str | None], None]) -> None:
     """Numa thread, chama chegou(linha) a cada Enter e chegou(None) quando a entrada acaba."""
+
     def ler() -> None:
         with open(0, "rb", buffering=0, closefd=False) as entrada:
             for linha in entrada:
@@ -154,6 +167,7 @@ def ouvir_entrada(enter: threading.Event) -> None:
 
     A entrada de um programa que o lançador iniciou é um pipe, que acaba quando o lançador morre.
     """
+
     def chegou(linha: str | None) -> None:
         if linha is None:
             os._exit(0)

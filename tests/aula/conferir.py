@@ -1,6 +1,6 @@
 """Confere um exercício: 2, 4, 5 ou 6. A última linha é sim ou não.
 
-    python tests/aula/conferir.py NÚMERO [RESPOSTA]
+python tests/aula/conferir.py NÚMERO [RESPOSTA]
 """
 
 import json
@@ -27,8 +27,11 @@ MORTE, PROVA = DADOS / "morte", DADOS / "prova"  # as pastas do exercício 2 e d
 
 def rodar(programa: str, *opcoes: str, dados: Path = PROVA) -> str:
     """Roda um programa e devolve o que ele diz."""
-    return subprocess.run([sys.executable, RAIZ / programa, *opcoes, "--dados", dados],
-                          stdout=subprocess.PIPE, encoding="utf-8").stdout
+    return subprocess.run(
+        [sys.executable, RAIZ / programa, *opcoes, "--dados", dados],
+        stdout=subprocess.PIPE,
+        encoding="utf-8",
+    ).stdout
 
 
 def matar() -> None:
@@ -37,9 +40,13 @@ def matar() -> None:
     rodar("monolito/app.py", "--cair-em", "11", dados=MORTE)
     rodar("microsservicos/servico_pedidos.py", "--so-enviar", "--pedidos", "2", dados=MORTE)
     pedidos, estoque, pagamentos, *_ = [
-        Servico(nome, import_module(f"servico_{nome}").OUVE,
-                abrir(MORTE / "microsservicos" / f"{nome}.db", sql))
-        for nome, sql in tabelas().items()]
+        Servico(
+            nome,
+            import_module(f"servico_{nome}").OUVE,
+            abrir(MORTE / "microsservicos" / f"{nome}.db", sql),
+        )
+        for nome, sql in tabelas().items()
+    ]
     reservados = [estoque.responder(pedidos.anotada(id)) for id in ("p-1", "p-2")]
     pagamentos.responder(reservados[0])  # e morre antes de publicar
 
@@ -59,6 +66,7 @@ def mesma_loja() -> bool:
 
 # --- os exercícios; o texto de cada função diz o que ela confere ---
 
+
 def quem_morreu(*resposta: str) -> bool:
     """o número da linha e o serviço"""
     return [palavra.lower() for palavra in resposta] == ["11", "pagamentos"]
@@ -75,27 +83,40 @@ def cancelar_a_caminho() -> bool:
                 contar(ensaio, historia)
                 return False
             if historia.parada:
-                (*_, estado, motivo), = json.loads(historia.estado.bancos[0])["pedidos"]
+                ((*_, estado, motivo),) = json.loads(historia.estado.bancos[0])["pedidos"]
                 fins.add(motivo or estado)
     return fins == {"concluido", "o cliente desistiu"}
 
 
 def quinto_servico() -> bool:
     """a saga termina como a 2PC, e só o pedido concluido deu pontos"""
-    return "fidelidade" in SERVICOS and mesma_loja() and [("p-1", "ana", 100)] == sqlite3.connect(
-        PROVA / "microsservicos" / "fidelidade.db").execute("SELECT * FROM pontos").fetchall()
+    return (
+        "fidelidade" in SERVICOS
+        and mesma_loja()
+        and [("p-1", "ana", 100)]
+        == sqlite3.connect(PROVA / "microsservicos" / "fidelidade.db")
+        .execute("SELECT * FROM pontos")
+        .fetchall()
+    )
 
 
 def com_quem_mande() -> bool:
     """a saga termina como a 2PC, e os outros só falam com o orquestrador"""
-    return mesma_loja() and all(ouvem == ["orquestrador"] for quem, ouvem in EVENTOS.values()
-                                if quem in ("estoque", "pagamentos", "envio"))
+    return mesma_loja() and all(
+        ouvem == ["orquestrador"]
+        for quem, ouvem in EVENTOS.values()
+        if quem in ("estoque", "pagamentos", "envio")
+    )
 
 
 def main() -> int:
     """Devolve o status de saída."""
-    exercicios = {"2": quem_morreu, "4": cancelar_a_caminho, "5": quinto_servico,
-                  "6": com_quem_mande}
+    exercicios = {
+        "2": quem_morreu,
+        "4": cancelar_a_caminho,
+        "5": quinto_servico,
+        "6": com_quem_mande,
+    }
     numero, *resposta = sys.argv[1:] or [""]
     confere = exercicios.get(numero) or recusar(__doc__)
     if sys.argv[1:] == ["2"]:

@@ -17,12 +17,19 @@ from typing import NamedTuple
 from verificador.busca import Ensaio, Historia
 from comum.terminal import LARGURA, dizer
 
-ANA = {"id": "p-1", "cliente": "ana", "cep": "01310-100",
-       "itens": [{"produto": "caneca", "quantidade": 2}]}
-CARLA = {"id": "p-1", "cliente": "carla", "cep": "69900-062",
-         "itens": [{"produto": "caneca", "quantidade": 1}]}
-PEDIDOS = {"Ana pede 2 canecas.": ANA,
-           "Carla pede 1 caneca, e Envio não atende o CEP dela.": CARLA}
+ANA = {
+    "id": "p-1",
+    "cliente": "ana",
+    "cep": "01310-100",
+    "itens": [{"produto": "caneca", "quantidade": 2}],
+}
+CARLA = {
+    "id": "p-1",
+    "cliente": "carla",
+    "cep": "69900-062",
+    "itens": [{"produto": "caneca", "quantidade": 1}],
+}
+PEDIDOS = {"Ana pede 2 canecas.": ANA, "Carla pede 1 caneca, e Envio não atende o CEP dela.": CARLA}
 EM_QUE_LINHA = "Ana pede 2 canecas. Em que linha morrer estraga algo? Ou em nenhuma?"
 
 
@@ -46,8 +53,14 @@ class Degrau(NamedTuple):
 def subir(descricao: str, degraus: list[Degrau], sexto: Callable[[], None]) -> None:
     """Mostra o degrau que a linha de comando pede, ou todos."""
     opcoes = argparse.ArgumentParser(description=descricao.partition("\n\n")[0])
-    opcoes.add_argument("degrau", metavar="N", nargs="?", type=int, choices=range(1, 7),
-                        help="de 1 a 6; sem N, todos, com um Enter entre um e outro")
+    opcoes.add_argument(
+        "degrau",
+        metavar="N",
+        nargs="?",
+        type=int,
+        choices=range(1, 7),
+        help="de 1 a 6; sem N, todos, com um Enter entre um e outro",
+    )
     escolhido = opcoes.parse_args().degrau
     for numero, degrau in enumerate(degraus, 1):
         if escolhido in (None, numero):
@@ -78,6 +91,7 @@ def perguntar(texto: str) -> str:
 
 # --- os cinco primeiros ---
 
+
 def mostrar_funcao(funcao: Callable, anterior: Callable) -> None:
     """Mostra a função como está no arquivo. + é o que entrou desde a anterior, e - o que saiu."""
     codigo, de_antes = [inspect.getsource(uma).splitlines() for uma in (funcao, anterior)]
@@ -101,15 +115,20 @@ def mostrar_resposta(degrau: Degrau) -> None:
     if not quebradas:
         ensaio = degrau.exemplo or ensaio
     historias = quebradas or [*ensaio.procurar()]
-    que_mostram = [historia for historia in historias
-                   if re.search(degrau.mostra, "\n".join(historia.desenho()))]
+    que_mostram = [
+        historia
+        for historia in historias
+        if re.search(degrau.mostra, "\n".join(historia.desenho()))
+    ]
     contar(ensaio, (que_mostram or historias)[0])
     if not quebradas:
         dizer("Pode morrer em qualquer linha: nada se estraga.", "verde")
     elif not degrau.pergunta:
         mortes = {morte for historia in quebradas for morte in citadas(historia.desenho())[:1]}
-        dizer("Linhas em que morrer estraga algo, antes de gravar ou publicar: "
-              + ", ".join(map(str, sorted(mortes))))
+        dizer(
+            "Linhas em que morrer estraga algo, antes de gravar ou publicar: "
+            + ", ".join(map(str, sorted(mortes)))
+        )
 
 
 def citadas(linhas: Iterable[str]) -> list[int]:
@@ -137,6 +156,7 @@ def contar(ensaio: Ensaio, historia: Historia, codigo: "Codigo | None" = None) -
 
 # --- o sexto: o código de verdade ---
 
+
 class Codigo:
     """Funções de um arquivo, sem uma das linhas, só na memória.
 
@@ -148,8 +168,11 @@ class Codigo:
         self.funcoes, self.arquivo = funcoes, inspect.getsourcefile(funcoes[0])
         texto = Path(self.arquivo).read_text("utf-8")
         nomes = [funcao.__name__ for funcao in funcoes]
-        self.arvores = [no for no in ast.walk(ast.parse(texto))
-                        if isinstance(no, ast.FunctionDef) and no.name in nomes]
+        self.arvores = [
+            no
+            for no in ast.walk(ast.parse(texto))
+            if isinstance(no, ast.FunctionDef) and no.name in nomes
+        ]
         self.comandos: dict[int, tuple[list[ast.stmt], ast.stmt]] = {}
         self.linhas: dict[int, str] = {}
         for arvore in self.arvores:
@@ -163,7 +186,7 @@ class Codigo:
                 del self.comandos[arvore.body[0].lineno]
             primeira = min(numero for numero in self.comandos if numero > arvore.lineno)
             for numero in range(primeira, arvore.end_lineno + 1):
-                linha = texto.splitlines()[numero - 1][arvore.col_offset:].partition("  # ")[0]
+                linha = texto.splitlines()[numero - 1][arvore.col_offset :].partition("  # ")[0]
                 if linha.strip() and not linha.lstrip().startswith("#"):
                     self.linhas[numero] = linha
 
@@ -180,14 +203,17 @@ class Codigo:
             bloco.remove(de_baixo)
             bloco.insert(posicao, de_baixo)
         elif isinstance(comando, (ast.With, ast.Try)):  # o que está dentro fica
-            bloco[posicao:posicao + 1] = comando.body
+            bloco[posicao : posicao + 1] = comando.body
         elif isinstance(comando, ast.Assign):
             comando.value = ast.copy_location(ast.Constant(None), comando)
         else:
             bloco[posicao] = ast.copy_location(ast.Pass(), comando)
         prontas: dict[str, Callable] = {}
-        exec(compile(ast.Module(copia.arvores, []), self.arquivo, "exec"),
-             self.funcoes[0].__globals__, prontas)
+        exec(
+            compile(ast.Module(copia.arvores, []), self.arquivo, "exec"),
+            self.funcoes[0].__globals__,
+            prontas,
+        )
         return [*prontas.values()]
 
     def mostrar(self, sinais: dict[int, str], so: Collection[int] | None = None) -> None:
@@ -195,15 +221,17 @@ class Codigo:
         for numero, linha in self.linhas.items():
             if so is None or numero in so:
                 sinal = sinais.get(numero, " ")
-                dizer(f"{numero if numero in self.comandos else '':>4} {sinal} {linha}",
-                      "vermelho" if sinal == "-" else "")
+                dizer(
+                    f"{numero if numero in self.comandos else '':>4} {sinal} {linha}",
+                    "vermelho" if sinal == "-" else "",
+                )
 
     def mostrar_sem(self, numero: int) -> None:
         """Mostra o que sai com esta linha, as vizinhas e o que isso quer dizer para o Python."""
         _, comando = self.comandos[numero]
         saem = {*range(numero, comando.end_lineno + 1)}
         linhas = [*self.linhas]
-        vizinhas = linhas[linhas.index(numero) - 1:linhas.index(max(saem & {*linhas})) + 2]
+        vizinhas = linhas[linhas.index(numero) - 1 : linhas.index(max(saem & {*linhas})) + 2]
         if isinstance(comando, (ast.With, ast.Try)):
             saem -= {*range(comando.body[0].lineno, comando.body[-1].end_lineno + 1)}
         self.mostrar(dict.fromkeys(saem, "-"), vizinhas)
@@ -234,7 +262,8 @@ def que_linha(titulo: str, codigo: Codigo, ensaiar: Callable[..., Ensaio], nota:
         if not resposta:
             codigo.mostrar(tiradas)
             resposta = perguntar(
-                "Que linha você tira? (Dois números trocam a ordem. Para sair, só Enter.) ")
+                "Que linha você tira? (Dois números trocam a ordem. Para sair, só Enter.) "
+            )
         if not resposta:
             return
         numeros = sorted({int(numero) for numero in re.findall(r"\d+", resposta)})
@@ -257,8 +286,9 @@ def que_linha(titulo: str, codigo: Codigo, ensaiar: Callable[..., Ensaio], nota:
         resposta = perguntar("(Enter ou outro número) ")
 
 
-def pior(ensaiar: Callable[..., Ensaio],
-         funcoes: Iterable[Callable]) -> tuple[str, Ensaio, Historia]:
+def pior(
+    ensaiar: Callable[..., Ensaio], funcoes: Iterable[Callable]
+) -> tuple[str, Ensaio, Historia]:
     """O pedido e a história que mais ensinam sobre estas funções."""
     for pede, pedido in PEDIDOS.items():
         ensaio = ensaiar(pedido, *funcoes)

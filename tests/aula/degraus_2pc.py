@@ -51,28 +51,48 @@ def cansar_de_esperar(pedido, participantes, log):
 
 
 DEGRAUS = [
-    Degrau(um_commit, "os quatro donos num banco só, com um COMMIT",
-           EnsaioDa2PC(ANA, um_commit, um_banco=True), mostra="morre",
-           licao="Antes do COMMIT nada vale; depois, vale tudo. Se der, use um banco só."),
-    Degrau(quatro_commits, "cada dono tem o seu banco e o seu COMMIT",
-           EnsaioDa2PC(CARLA, quatro_commits),
-           pergunta="Carla pede 1 caneca, e Envio não atende o CEP dela. Quanto ela paga?",
-           licao="Carla pagou por nada: cada COMMIT valeu sozinho."),
-    Degrau(prometer_e_cumprir, "primeiro todos prometem, e só depois alguém age",
-           EnsaioDa2PC(ANA, prometer_e_cumprir),
-           licao="Falta gravar a decisão: quem volta não sabe qual foi e aborta."),
-    Degrau(decidir_no_log, "a decisão é gravada antes de alguém agir",
-           EnsaioDa2PC(ANA, decidir_no_log), mostra="CONFIRMAR, .*\n.*morre",
-           licao="O log responde por quem morreu. Até alguém ler, tudo fica travado."),
-    Degrau(cansar_de_esperar, "e se Envio cansar de esperar e desistir?",
-           EnsaioDa2PC(ANA, cansar_de_esperar),
-           licao="Quem prometeu não pode desistir, por mais que o coordenador demore."),
+    Degrau(
+        um_commit,
+        "os quatro donos num banco só, com um COMMIT",
+        EnsaioDa2PC(ANA, um_commit, um_banco=True),
+        mostra="morre",
+        licao="Antes do COMMIT nada vale; depois, vale tudo. Se der, use um banco só.",
+    ),
+    Degrau(
+        quatro_commits,
+        "cada dono tem o seu banco e o seu COMMIT",
+        EnsaioDa2PC(CARLA, quatro_commits),
+        pergunta="Carla pede 1 caneca, e Envio não atende o CEP dela. Quanto ela paga?",
+        licao="Carla pagou por nada: cada COMMIT valeu sozinho.",
+    ),
+    Degrau(
+        prometer_e_cumprir,
+        "primeiro todos prometem, e só depois alguém age",
+        EnsaioDa2PC(ANA, prometer_e_cumprir),
+        licao="Falta gravar a decisão: quem volta não sabe qual foi e aborta.",
+    ),
+    Degrau(
+        decidir_no_log,
+        "a decisão é gravada antes de alguém agir",
+        EnsaioDa2PC(ANA, decidir_no_log),
+        mostra="CONFIRMAR, .*\n.*morre",
+        licao="O log responde por quem morreu. Até alguém ler, tudo fica travado.",
+    ),
+    Degrau(
+        cansar_de_esperar,
+        "e se Envio cansar de esperar e desistir?",
+        EnsaioDa2PC(ANA, cansar_de_esperar),
+        licao="Quem prometeu não pode desistir, por mais que o coordenador demore.",
+    ),
 ]
 
 
 def sexto() -> None:
-    que_linha("conduzir e recuperar, de coordenador.py",
-              Codigo(coordenador.conduzir, coordenador.recuperar), EnsaioDa2PC)
+    que_linha(
+        "conduzir e recuperar, de coordenador.py",
+        Codigo(coordenador.conduzir, coordenador.recuperar),
+        EnsaioDa2PC,
+    )
 
 
 if __name__ == "__main__":

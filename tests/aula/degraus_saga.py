@@ -14,8 +14,10 @@ from verificador.modelo_saga import EnsaioDaSaga
 from servico import Servico
 
 NOTEBOOKS = [{"produto": "notebook", "quantidade": 2}]  # todos os que há
-CARLA_E_ANA = [{**ANA, "cliente": "carla", "itens": NOTEBOOKS},  # ela não tem como pagar
-               {**ANA, "id": "p-2", "itens": NOTEBOOKS}]
+CARLA_E_ANA = [
+    {**ANA, "cliente": "carla", "itens": NOTEBOOKS},  # ela não tem como pagar
+    {**ANA, "id": "p-2", "itens": NOTEBOOKS},
+]
 
 
 def mandar_em_cada_um(criado, pedidos, estoque, pagamentos, envio):
@@ -62,31 +64,50 @@ def sempre_a_mesma_resposta(servico, fila):
 
 
 DEGRAUS = [
-    Degrau(mandar_em_cada_um, "Pedidos manda em todos e desfaz se Envio recusar",
-           EnsaioDaSaga([ANA], quem_manda=mandar_em_cada_um), mostra="reservar",
-           licao="Ninguém mais sabe o que falta fazer ou desfazer. Quem vai lembrar?"),
-    Degrau(ack_e_trabalho, "cada serviço faz isto, e a fila lembra o que falta",
-           EnsaioDaSaga([ANA], ack_e_trabalho, simples=True),
-           licao="Depois do ack, a fila esquece o evento: o ack precisa vir no fim."),
-    Degrau(trabalho_e_ack, "o ack vem no fim",
-           EnsaioDaSaga([ANA], trabalho_e_ack, simples=True),
-           licao="Sem ack, a fila entrega de novo: o serviço precisa saber o que já fez."),
-    Degrau(uma_vez_so, "o serviço anota o que fez e não faz de novo",
-           EnsaioDaSaga([ANA], uma_vez_so, simples=True),
-           licao="Quem morreu antes de publicar ficou devendo a resposta."),
-    Degrau(sempre_a_mesma_resposta, "o evento repetido tem a mesma resposta",
-           EnsaioDaSaga([ANA], sempre_a_mesma_resposta),
-           pergunta="Carla pede os 2 notebooks, e Ana também. Só Ana tem saldo. Quem leva?",
-           exemplo=EnsaioDaSaga(CARLA_E_ANA, com_falhas=False), mostra="p-2 .*estoque insuficiente",
-           licao="Sagas não têm isolamento: Ana perdeu para uma reserva logo desfeita."),
+    Degrau(
+        mandar_em_cada_um,
+        "Pedidos manda em todos e desfaz se Envio recusar",
+        EnsaioDaSaga([ANA], quem_manda=mandar_em_cada_um),
+        mostra="reservar",
+        licao="Ninguém mais sabe o que falta fazer ou desfazer. Quem vai lembrar?",
+    ),
+    Degrau(
+        ack_e_trabalho,
+        "cada serviço faz isto, e a fila lembra o que falta",
+        EnsaioDaSaga([ANA], ack_e_trabalho, simples=True),
+        licao="Depois do ack, a fila esquece o evento: o ack precisa vir no fim.",
+    ),
+    Degrau(
+        trabalho_e_ack,
+        "o ack vem no fim",
+        EnsaioDaSaga([ANA], trabalho_e_ack, simples=True),
+        licao="Sem ack, a fila entrega de novo: o serviço precisa saber o que já fez.",
+    ),
+    Degrau(
+        uma_vez_so,
+        "o serviço anota o que fez e não faz de novo",
+        EnsaioDaSaga([ANA], uma_vez_so, simples=True),
+        licao="Quem morreu antes de publicar ficou devendo a resposta.",
+    ),
+    Degrau(
+        sempre_a_mesma_resposta,
+        "o evento repetido tem a mesma resposta",
+        EnsaioDaSaga([ANA], sempre_a_mesma_resposta),
+        pergunta="Carla pede os 2 notebooks, e Ana também. Só Ana tem saldo. Quem leva?",
+        exemplo=EnsaioDaSaga(CARLA_E_ANA, com_falhas=False),
+        mostra="p-2 .*estoque insuficiente",
+        licao="Sagas não têm isolamento: Ana perdeu para uma reserva logo desfeita.",
+    ),
 ]
 
 
 def sexto() -> None:
-    que_linha("processar_lote e responder, de servico.py",
-              Codigo(Servico.processar_lote, Servico.responder),
-              lambda pedido, *funcoes: EnsaioDaSaga([pedido], *funcoes),
-              nota="Aqui as tabelas são as da loja: recusam uma segunda linha do mesmo pedido.")
+    que_linha(
+        "processar_lote e responder, de servico.py",
+        Codigo(Servico.processar_lote, Servico.responder),
+        lambda pedido, *funcoes: EnsaioDaSaga([pedido], *funcoes),
+        nota="Aqui as tabelas são as da loja: recusam uma segunda linha do mesmo pedido.",
+    )
 
 
 if __name__ == "__main__":

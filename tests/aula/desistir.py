@@ -30,5 +30,6 @@ if __name__ == "__main__":
     evento = desistencia(pedidos.anotada(sys.argv[1]))
     dizer(setas(evento))
     with conectar()[0] as conexao:
-        conexao.channel().basic_publish(nome_da_loja(pasta), evento.tipo, evento.corpo,
-                                        BasicProperties(message_id=evento.id))
+        conexao.channel().basic_publish(
+            nome_da_loja(pasta), evento.tipo, evento.corpo, BasicProperties(message_id=evento.id)
+        )

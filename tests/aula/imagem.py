@@ -36,21 +36,30 @@ def gravar(nome: str, linhas: list[str]) -> None:
     for numero, linha in enumerate(linhas, 1):
         coluna = 1
         for cor, texto in re.findall(r"\033\[([\d;]*)m([^\033]+)", f"\033[m{linha}"):
-            textos.append(f'<text x="{coluna * COLUNA:.1f}" y="{(numero + .5) * LINHA}" '
-                          f'fill="{CORES[cor]}" textLength="{len(texto) * COLUNA:.1f}" '
-                          f'style="animation-delay: {numero * .35:.2f}s">{escape(texto)}</text>\n')
+            textos.append(
+                f'<text x="{coluna * COLUNA:.1f}" y="{(numero + 0.5) * LINHA}" '
+                f'fill="{CORES[cor]}" textLength="{len(texto) * COLUNA:.1f}" '
+                f'style="animation-delay: {numero * 0.35:.2f}s">{escape(texto)}</text>\n'
+            )
             coluna += len(texto)
     Path(f"tests/aula/{nome}.svg").write_text(
         f'<svg xmlns="http://www.w3.org/2000/svg" xml:space="preserve" font-family="monospace" '
         f'font-size="14" width="{81 * COLUNA}" height="{(len(linhas) + 1.5) * LINHA}">\n'
         "<style>@keyframes surge { from { opacity: 0 } } text { animation: surge .1s both }"
         '</style>\n<rect width="100%" height="100%" rx="8" fill="#0d1117"/>\n'
-        f"{''.join(textos)}</svg>\n", "utf-8")
+        f"{''.join(textos)}</svg>\n",
+        "utf-8",
+    )
 
 
 if __name__ == "__main__":
     gravar("2pc", [MORTE, *filmar(MORTE), VOLTA, *filmar(VOLTA)])
-    saga = "\n".join(filmar(
-        "python orquestracao.py --sem-pedido", ("(ouvindo a fila.*){4}", "envio-recusado\n"),
-        ("pedido.cancelado", "veredito\n"), ("Veredito", "\x03")))
+    saga = "\n".join(
+        filmar(
+            "python orquestracao.py --sem-pedido",
+            ("(ouvindo a fila.*){4}", "envio-recusado\n"),
+            ("pedido.cancelado", "veredito\n"),
+            ("Veredito", "\x03"),
+        )
+    )
     gravar("saga", re.search("^envio-recusado\n.*?Veredito.*?$", saga, re.M | re.S)[0].split("\n"))

@@ -22,7 +22,8 @@ EXPLICACOES = {  # um trecho do erro do Python: o que ele quer dizer aqui
     r"failed: (\w+)": "a tabela {} recusa a linha repetida",
     r"variable '(\w+)'": "{} ainda não existe",
     "NoneType": "ali há um None",
-    "^'p-1'$": "quem não prometeu não tem o que cumprir"}
+    "^'p-1'$": "quem não prometeu não tem o que cumprir",
+}
 
 
 class Passo(NamedTuple):
@@ -32,9 +33,9 @@ class Passo(NamedTuple):
     programa é dele e só aparece se ele morre.
     """
 
-    estado: Any                    # o próximo
+    estado: Any  # o próximo
     linhas: list[tuple[str, str]]
-    falha: str = ""                # numa falha, quem morreu ou perdeu tudo; pode não acontecer
+    falha: str = ""  # numa falha, quem morreu ou perdeu tudo; pode não acontecer
     erro: Exception | None = None  # o que fez o Python parar; neste estado, acontece sempre
 
 
@@ -51,8 +52,12 @@ class Historia(NamedTuple):
         mostrados = {passo.falha for passo in self.passos} - {""}
         if self.quebrada and not mostrados:
             mostrados = {quem for quem, _ in self.passos[-1].linhas}
-        return [linha for passo in self.passos for quem, linha in passo.linhas
-                if quem in {"", *mostrados}]
+        return [
+            linha
+            for passo in self.passos
+            for quem, linha in passo.linhas
+            if quem in {"", *mostrados}
+        ]
 
 
 class Ensaio:
@@ -63,15 +68,15 @@ class Ensaio:
     """
 
     # O que cada arquitetura diz:
-    inicio: Any                                # o primeiro estado
-    seguintes: Callable[[Any], list[Passo]]    # o que pode vir depois de um; as falhas, no fim
-    gravado: Callable[[bool], Any]             # o estado agora, se quem trabalha morreu ou não
-    recomecar: Callable[[Any], Any]            # o estado depois de reiniciar todos os programas
-    parados: Callable[[Any], str]              # o que está preso ali, como "o pedido espera", ou ""
-    ate_recomecar: str                         # até quando fica preso, se reiniciar todos resolve
-    quem: str                                  # quem trabalha agora
-    cabecalho: Callable[[], str]               # os nomes das raias
-    mostrar_dentro: Callable[[str], None]      # desenha algo que aconteceu dentro de quem trabalha
+    inicio: Any  # o primeiro estado
+    seguintes: Callable[[Any], list[Passo]]  # o que pode vir depois de um; as falhas, no fim
+    gravado: Callable[[bool], Any]  # o estado agora, se quem trabalha morreu ou não
+    recomecar: Callable[[Any], Any]  # o estado depois de reiniciar todos os programas
+    parados: Callable[[Any], str]  # o que está preso ali, como "o pedido espera", ou ""
+    ate_recomecar: str  # até quando fica preso, se reiniciar todos resolve
+    quem: str  # quem trabalha agora
+    cabecalho: Callable[[], str]  # os nomes das raias
+    mostrar_dentro: Callable[[str], None]  # desenha algo que aconteceu dentro de quem trabalha
 
     def __init__(self, funcoes: list[Callable], tabelas: str, pedido: dict):
         self.codigos, self.pedido = [unwrap(funcao).__code__ for funcao in funcoes], pedido
@@ -80,7 +85,7 @@ class Ensaio:
 
     def quanto_ensina(self, historia: Historia) -> tuple:
         """O degrau 6 mostra a história em que isto é maior. No empate, a mais curta."""
-        return historia.quebrada != "",
+        return (historia.quebrada != "",)
 
     # --- um passo ---
 
@@ -167,16 +172,20 @@ class Ensaio:
         """O que aconteceu com o pedido, numa frase com os números dos bancos."""
         self.juntar(historia.estado.bancos)
         item, quem = self.pedido["itens"][0], self.pedido["cliente"].capitalize()
-        fora, sobram, pago, partiu, concluido = self.juntos.execute("""
+        fora, sobram, pago, partiu, concluido = self.juntos.execute(
+            """
             SELECT p.inicial - quantidade, quantidade, c.inicial - saldo,
                    (SELECT count(*) FROM envios),
                    (SELECT count(*) FROM pedidos WHERE estado = 'concluido')
               FROM produtos p, clientes c WHERE produto = ? AND cliente = ?""",
-            (item["produto"], self.pedido["cliente"])).fetchone()
+            (item["produto"], self.pedido["cliente"]),
+        ).fetchone()
         sairam = {0: "não saiu nada", 1: "saiu 1"}.get(fora, f"saíram {fora}")
         if fora > item["quantidade"]:
-            return (f"{quem} pediu {item['quantidade']} {item['produto']}s, e {sairam} da "
-                    f"prateleira: sobram {sobram}, de {fora + sobram}.")
+            return (
+                f"{quem} pediu {item['quantidade']} {item['produto']}s, e {sairam} da "
+                f"prateleira: sobram {sobram}, de {fora + sobram}."
+            )
         preso = self.parados(historia.estado)
         fatos = [f"Da prateleira {sairam}", f"{quem} pagou {reais(pago)}"]
         if partiu or not preso:
@@ -202,6 +211,7 @@ class Ensaio:
 
 
 # --- um banco na memória ---
+
 
 class Banco(sqlite3.Connection):
     """Um banco que chama `antes` quando algo vai valer nele e guarda o que ficou.
@@ -237,7 +247,7 @@ class Banco(sqlite3.Connection):
     def ler(self) -> str:
         sql = self.cursor().execute
         tabelas = sql("SELECT name FROM sqlite_master WHERE type = 'table'").fetchall()
-        return json.dumps({tabela: sorted(sql(f"SELECT * FROM {tabela}")) for tabela, in tabelas})
+        return json.dumps({tabela: sorted(sql(f"SELECT * FROM {tabela}")) for (tabela,) in tabelas})
 
     def escrever(self, gravado: str, no_disco: str = "") -> None:
         sql = self.cursor().execute

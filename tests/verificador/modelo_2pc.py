@@ -20,7 +20,7 @@ from pedidos import com_total
 
 
 class Estado(NamedTuple):
-    fase: str                # "chega" o pedido, o coordenador "volta", ou tudo "acabou"
+    fase: str  # "chega" o pedido, o coordenador "volta", ou tudo "acabou"
     bancos: tuple[str, ...]  # o que há em cada um
     discos: tuple[str, ...]  # o que disso resiste a uma queda de energia
     log: tuple[str, ...]
@@ -67,8 +67,13 @@ class EnsaioDa2PC(Ensaio, Palco):
 
     quem, ate_recomecar = "coordenador", "até a próxima execução"
 
-    def __init__(self, pedido: dict, conduzir: Callable = coordenador.conduzir,
-                 recuperar: Callable = coordenador.recuperar, um_banco: bool = False):
+    def __init__(
+        self,
+        pedido: dict,
+        conduzir: Callable = coordenador.conduzir,
+        recuperar: Callable = coordenador.recuperar,
+        um_banco: bool = False,
+    ):
         Ensaio.__init__(self, [conduzir, recuperar], "".join(TABELAS.values()), com_total(pedido))
         Palco.__init__(self, [*TABELAS], Namespace(passo=False, fora_do_ar=None))
         self.conduzir, self.recuperar = conduzir, recuperar
@@ -82,10 +87,13 @@ class EnsaioDa2PC(Ensaio, Palco):
     # --- um estado ---
 
     def gravado(self, morreu: bool) -> Estado:
-        return Estado("volta" if morreu else "acabou",
-                      tuple(banco.gravado for banco in self.bancos),
-                      tuple(banco.no_disco for banco in self.bancos), tuple(self.log.escritas),
-                      tuple(quem.nome for quem in self.participantes if quem.paciencia))
+        return Estado(
+            "volta" if morreu else "acabou",
+            tuple(banco.gravado for banco in self.bancos),
+            tuple(banco.no_disco for banco in self.bancos),
+            tuple(self.log.escritas),
+            tuple(quem.nome for quem in self.participantes if quem.paciencia),
+        )
 
     def escrever(self, estado: Estado) -> None:
         for banco, gravado, no_disco in zip(self.bancos, estado.bancos, estado.discos):
@@ -108,8 +116,13 @@ class EnsaioDa2PC(Ensaio, Palco):
         """Prefere a história com mais estrago, sem queda de energia nem erro do Python."""
         bancos = "".join(historia.estado.bancos)
         falhas = [passo.falha for passo in historia.passos]
-        return (historia.quebrada != "", "a energia" not in falhas, historia.quebrada != "python",
-                "despachado" in bancos, bancos.count('"promessas": [['))
+        return (
+            historia.quebrada != "",
+            "a energia" not in falhas,
+            historia.quebrada != "python",
+            "despachado" in bancos,
+            bancos.count('"promessas": [['),
+        )
 
     # --- o que pode acontecer depois ---
 
@@ -129,8 +142,12 @@ class EnsaioDa2PC(Ensaio, Palco):
 
     def atender(self) -> None:
         """Conduz o pedido, com os parâmetros que a função pede."""
-        valores = {"pedido": self.pedido, "participantes": self.participantes, "log": self.log,
-                   "banco": self.bancos[0]}
+        valores = {
+            "pedido": self.pedido,
+            "participantes": self.participantes,
+            "log": self.log,
+            "banco": self.bancos[0],
+        }
         try:
             self.conduzir(*[valores[nome] for nome in signature(self.conduzir).parameters])
         except Recusa:
@@ -151,5 +168,6 @@ class EnsaioDa2PC(Ensaio, Palco):
             self.linhas.append(("", self.linha(id, de, para, texto, self.marcadas, nota=nota)))
 
     def mostrar_dentro(self, texto: str) -> None:
-        self.linhas.append(("", self.linha(self.pedido["id"], self.quem, self.quem, texto,
-                                           self.marcadas)))
+        self.linhas.append(
+            ("", self.linha(self.pedido["id"], self.quem, self.quem, texto, self.marcadas))
+        )

@@ -24,22 +24,25 @@ from servico_pedidos import abrir_sagas, registrar
 
 class Estado(NamedTuple):
     bancos: tuple[str, ...]  # o que há no banco de cada serviço
-    abertas: int             # o último pedido cuja saga Pedidos abriu nesta conexão
-    mensagens: frozenset     # (quem ouve, id, corpo) de cada uma que está no RabbitMQ
+    abertas: int  # o último pedido cuja saga Pedidos abriu nesta conexão
+    mensagens: frozenset  # (quem ouve, id, corpo) de cada uma que está no RabbitMQ
 
 
 class Mudanca(NamedTuple):
     """O que muda num estado quando um serviço trabalha."""
 
     bancos: tuple[str, ...]  # o que há agora em cada um; "" se não mudou
-    abertas: int | None      # None se não mudou
+    abertas: int | None  # None se não mudou
     esquecidas: frozenset
     publicadas: frozenset
 
     def aplicar(self, estado: Estado) -> Estado:
         bancos = [depois or antes for antes, depois in zip(estado.bancos, self.bancos)]
-        return Estado(tuple(bancos), estado.abertas if self.abertas is None else self.abertas,
-                      estado.mensagens - self.esquecidas | self.publicadas)
+        return Estado(
+            tuple(bancos),
+            estado.abertas if self.abertas is None else self.abertas,
+            estado.mensagens - self.esquecidas | self.publicadas,
+        )
 
 
 class ServicoNoEnsaio(Servico):
@@ -99,15 +102,25 @@ class EnsaioDaSaga(Ensaio):
 
     ate_recomecar, cabecalho = "até Pedidos ser reiniciado", RAIAS.cabecalho
 
-    def __init__(self, pedidos: list[dict], processar_lote: Callable = Servico.processar_lote,
-                 responder: Callable = Servico.responder, quem_manda: Callable | None = None,
-                 com_falhas: bool = True, simples: bool = False):
-        super().__init__([quem_manda or processar_lote, responder], "".join(tabelas().values()),
-                         pedidos[-1])
+    def __init__(
+        self,
+        pedidos: list[dict],
+        processar_lote: Callable = Servico.processar_lote,
+        responder: Callable = Servico.responder,
+        quem_manda: Callable | None = None,
+        com_falhas: bool = True,
+        simples: bool = False,
+    ):
+        super().__init__(
+            [quem_manda or processar_lote, responder], "".join(tabelas().values()), pedidos[-1]
+        )
         self.pedidos, self.quem_manda = pedidos, quem_manda
         self.com_falhas, self.simples = com_falhas, simples
-        ensaiado = type("ServicoEnsaiado", (ServicoNoEnsaio,), {
-            "ensaio": self, "processar_lote": processar_lote, "responder": responder})
+        ensaiado = type(
+            "ServicoEnsaiado",
+            (ServicoNoEnsaio,),
+            {"ensaio": self, "processar_lote": processar_lote, "responder": responder},
+        )
         self.servicos = []
         for nome, sql in tabelas().items():
             if simples:
@@ -133,15 +146,17 @@ class EnsaioDaSaga(Ensaio):
 
     def contar(self, historia: Historia) -> str:
         if historia.quebrada == "ack":
-            return (f"Sem ack, a fila não esquece nada: depois de {2 * LOTE} eventos, não entrega "
-                    "mais nenhum.")
+            return (
+                f"Sem ack, a fila não esquece nada: depois de {2 * LOTE} eventos, não entrega "
+                "mais nenhum."
+            )
         return super().contar(historia)
 
     # --- o que pode acontecer depois ---
 
     def seguintes(self, estado: Estado) -> list[Passo]:
         passos = []
-        novos = self.pedidos[len(json.loads(estado.bancos[0])["pedidos"]):]
+        novos = self.pedidos[len(json.loads(estado.bancos[0])["pedidos"]) :]
         if novos:
             self.servicos[0].banco.escrever(estado.bancos[0])
             self.preparar("pedidos")
@@ -163,9 +178,11 @@ class EnsaioDaSaga(Ensaio):
             criado = Servico.anotada(self.servicos[0], pedido["id"])
             self.quem_manda(criado, *self.servicos)
 
-    def trabalhar(self, servico: Servico, gravado: str, abertas: int,
-                  fila: frozenset) -> list[Passo]:
+    def trabalhar(
+        self, servico: Servico, gravado: str, abertas: int, fila: frozenset
+    ) -> list[Passo]:
         """Uma volta de `viver`, de programa.py, com cada lote que a fila pode entregar."""
+
         def viver() -> None:
             if servico.nome == "pedidos":
                 self.abertas = abrir_sagas(servico, self.fila, abertas)
@@ -201,8 +218,11 @@ class EnsaioDaSaga(Ensaio):
         if no_disco != self.gravados():
             morte = self.mortes[-1]
             escuro = "", "a energia cai, e some o que não foi forçado ao disco"
-            self.mortes.append(morte._replace(estado=morte.estado._replace(bancos=no_disco),
-                                              linhas=[*morte.linhas, escuro]))
+            self.mortes.append(
+                morte._replace(
+                    estado=morte.estado._replace(bancos=no_disco), linhas=[*morte.linhas, escuro]
+                )
+            )
 
     # --- o desenho ---
 
