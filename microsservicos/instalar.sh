@@ -1,13 +1,54 @@
-# Instala o que os serviços e os testes usam, no Debian, no Ubuntu e no macOS: Python, RabbitMQ,
-# SQLite e, em .venv, as bibliotecas de requirements.txt. Pode rodar de novo quando quiser.
+#!/bin/sh
+# Instala o que os serviços e os testes usam: Python, RabbitMQ, SQLite e, em .venv, as bibliotecas
+# de requirements.txt. Ou deixa tudo pronto, ou diz o que falta fazer. Pode rodar quando quiser.
 
 cd "$(dirname "$0")/.." || exit
-if command -v apt-get >/dev/null; then
+
+parar() {
+    echo "instalar.sh: $*" >&2
+    exit 1
+}
+
+tem() {
+    command -v "$1" >/dev/null
+}
+
+tem_python() {
+    python3 -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null
+}
+
+tem_rabbitmq() {  # nos lugares em que rabbitmq.py procura
+    tem /usr/lib/rabbitmq/bin/rabbitmq-server || tem rabbitmq-server ||
+        tem /opt/homebrew/sbin/rabbitmq-server || tem /usr/local/sbin/rabbitmq-server
+}
+
+# O que conta é o que ficou instalado, e não o status do apt-get. Com a porta 5672 ocupada, por
+# exemplo, ele instala o RabbitMQ e falha só ao ligá-lo.
+conselho="Instale-o com o gerenciador de pacotes (dnf, pacman, Homebrew) e rode de novo"
+if tem_python && tem_rabbitmq && tem sqlite3; then
+    echo "O Python, o RabbitMQ e o SQLite já estão instalados"
+elif tem apt-get; then
+    conselho="Veja o erro do apt-get acima. Se o sistema está se atualizando, espere e rode de novo"
     sudo=$(command -v sudo)  # um root sem sudo não precisa dele
     $sudo apt-get update
-    # Com a porta 5672 ocupada, o apt-get instala o RabbitMQ, mas falha ao ligá-lo. Tudo bem.
-    $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y python3-venv rabbitmq-server sqlite3
-else
+    $sudo env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=30 install -y \
+        python3-venv rabbitmq-server sqlite3
+elif tem brew; then
+    conselho="Veja o erro do brew acima e rode de novo"
     brew install python rabbitmq
 fi
-python3 -m venv .venv && .venv/bin/python -m pip install -r requirements.txt
+tem_python || parar "falta o Python 3.10 ou mais novo, com o módulo venv. $conselho"
+
+# Uma atualização do sistema pode ter levado embora o Python para o qual .venv aponta.
+if ! .venv/bin/python -c 'import pip, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then
+    python3 -m venv --clear .venv || parar "não consegui criar .venv. Apague-a e rode de novo"
+fi
+
+# Alguns laboratórios e editores mandam o pip instalar em outro lugar.
+unset PIP_TARGET PIP_PREFIX PIP_ROOT
+.venv/bin/python -m pip install --no-user -r requirements.txt ||
+    parar "o pip não instalou requirements.txt. Veja o erro acima, confira a rede e rode de novo"
+.venv/bin/python -c 'import pika, pytest' ||
+    parar "o pika e o pytest não funcionam em .venv. Confira o pip.conf, apague .venv e rode de novo"
+
+tem_rabbitmq || parar ".venv está pronta, mas falta o RabbitMQ (rabbitmq-server). $conselho"
