@@ -1,140 +1,160 @@
-"""O monolito: uma aplicação, quatro donos de dados e um coordenador que decide por todos.
+"""O monolito: uma aplicação, quatro participantes e um coordenador que decide por todos.
 
-É um programa só, mas cada dono tem o seu banco, e nenhum COMMIT vale para os quatro. Por isso cada
-pedido passa pela confirmação em duas fases (2PC), que é `conduzir`, em coordenador.py.
+É um programa só, mas cada participante tem o seu banco, e nenhum COMMIT grava nos quatro. Por isso
+cada pedido passa pelo Two-Phase Commit (2PC), que é a função `conduzir`, de coordenador.py.
 """
 
 import sys
+from argparse import Namespace
 from pathlib import Path
 
 # Daquela pasta, o monolito só usa o pacote comum/.
-sys.path.append(str(Path(__file__).resolve().parents[1] / "microsservicos"))
+sys.path.insert(1, str(Path(__file__).resolve().parents[1] / "microsservicos"))
 
 import envio
 import estoque
 import pagamentos
-import participante
 import pedidos
-from comum.banco import abrir, ler_todos, ocupar, recomecar
-from comum.pedido import Opcoes, com_id, dizer_repetidos, existe, pedidos_escolhidos
-from comum.terminal import POUCOS, dizer, num_terminal
-from comum.invariantes import estado, mostrar_finais, veredito
+from comum.banco import abrir, ler_todos
+from comum.invariantes import estado_em_json, mostrar_finais, veredito
+from comum.limpeza import preparar_limpeza, restaurar_dados
+from comum.opcoes import LinhaDeComando, ler_pedidos
+from comum.pedido import PedidoNovo, dizer_repetidos, escolher_id, existe
+from comum.terminal import POUCOS, configurar_terminal, dizer, num_terminal
+from comum.travas import ocupar
 from coordenador import Log, conduzir, em_duvida, recuperar
-from diagrama_2pc import LogNoPalco, Palco, ParticipanteNoPalco
-from participante import Participante
+from diagrama_2pc import Diagrama, LogNoDiagrama, ParticipanteNoDiagrama
+from participante import PROMESSAS, Negocio, Participante
 
-# Cada dono é um arquivo desta pasta: estoque.TABELAS é a variável TABELAS de estoque.py. O
-# coordenador pergunta nesta ordem, e Pedidos é o primeiro.
-DONOS = [pedidos, estoque, pagamentos, envio]
-TABELAS = {dono.__name__: dono.TABELAS + participante.TABELAS for dono in DONOS}
+# O negócio de cada participante é um arquivo desta pasta. O coordenador pergunta nesta ordem.
+PARTICIPANTES: dict[str, Negocio] = {
+    "pedidos": pedidos,
+    "estoque": estoque,
+    "pagamentos": pagamentos,
+    "envio": envio,
+}
+TABELAS = {nome: negocio.TABELAS + PROMESSAS for nome, negocio in PARTICIPANTES.items()}
 
 
 def main() -> int:
-    """Devolve o status de saída."""
-    escolha = criar_opcoes().parse_args()
-    pasta = escolha.dados / "monolito"
-    if escolha.estado:
-        dizer(estado(ler_todos(pasta, TABELAS)))
-        return 0
-    if escolha.em_duvida:
-        mostrar_em_duvida(pasta, Palco([*TABELAS], escolha))
-        return 0
-    if escolha.limpar:
-        ocupar(pasta)
-        recomecar(pasta, TABELAS)
-        return 0
+    """Faz o que a linha de comando pede e devolve o status de saída."""
+    configurar_terminal()
+    opcoes = ler_opcoes()
+    pasta = opcoes.dados / "monolito"
+    if opcoes.estado:
+        dizer(estado_em_json(ler_todos(pasta, TABELAS)))
+    elif opcoes.em_duvida:
+        mostrar_em_duvida(pasta, Diagrama(list(PARTICIPANTES), opcoes))
+    elif opcoes.limpar:
+        preparar_limpeza(pasta, TABELAS)
+        restaurar_dados(pasta, TABELAS)
+    else:
+        return atender(pasta, opcoes)
+    return 0
 
-    chegados = [] if escolha.recuperar else pedidos_escolhidos(escolha)
+
+def atender(pasta: Path, opcoes: Namespace) -> int:
+    """Recupera, conduz os pedidos e dá o veredito. Devolve 1 se uma invariante falhou, ou 0."""
+    pedidos_novos = [] if opcoes.recuperar else ler_pedidos(opcoes)
     ocupar(pasta)  # só um programa por vez conduz pedidos numa pasta
-    palco = Palco([*TABELAS], escolha)  # com --passo, a entrada é dele daqui em diante
-    participantes = abrir_participantes(pasta, palco)
-    log = LogNoPalco(pasta, palco)
-    if not escolha.sem_recuperar:
-        recuperar_e_dizer(pasta, participantes, log)
-        palco.numero = 0
-    if escolha.recuperar:
+    diagrama = Diagrama(list(PARTICIPANTES), opcoes)
+    participantes = abrir_participantes(pasta, diagrama)
+    log = LogNoDiagrama(pasta, diagrama)
+    if not opcoes.sem_recuperar:
+        recuperar_e_mostrar(pasta, participantes, log)
+    diagrama.recomecar(visivel=opcoes.passo or len(pedidos_novos) <= POUCOS)
+    ids = conduzir_todos(pedidos_novos, participantes, log)
+    if opcoes.cair_em is not None:
+        dizer(f"--cair-em {opcoes.cair_em}: ninguém morreu, porque o desenho não tem esse passo")
+    if opcoes.recuperar:
         return 0
-    palco.desenha = escolha.passo or len(chegados) <= POUCOS
-    ids = conduzir_todos(chegados, participantes, log)
     return 0 if veredito(ler_todos(pasta, TABELAS), ids) else 1
 
 
-def abrir_participantes(pasta: Path, palco: Palco) -> list[Participante]:
-    """Um participante para cada dono, com o banco dele. Aqui, eles também desenham o que fazem."""
-    for dono in DONOS:
-        banco = abrir(pasta / f"{dono.__name__}.db", TABELAS[dono.__name__])
-        palco.participantes.append(ParticipanteNoPalco(dono, banco, palco))
-    return palco.participantes
+def abrir_participantes(pasta: Path, diagrama: Diagrama) -> list[Participante]:
+    """Devolve os quatro participantes, cada um com o seu banco. Eles desenham o que fazem."""
+    for nome, negocio in PARTICIPANTES.items():
+        banco = abrir(pasta / f"{nome}.db", TABELAS[nome])
+        diagrama.participantes.append(ParticipanteNoDiagrama(nome, negocio, banco, diagrama))
+    return diagrama.participantes
 
 
-def conduzir_todos(chegados: list[dict], participantes: list[Participante], log: Log) -> list[str]:
-    """Os pedidos entram por aqui. Conduz um depois do outro e devolve os ids deles."""
+def conduzir_todos(
+    pedidos_novos: list[PedidoNovo], participantes: list[Participante], log: Log
+) -> list[str]:
+    """Conduz um pedido depois do outro e devolve os ids. Um id que já existe não muda nada."""
     ids, repetidos = [], []
     banco_de_pedidos = participantes[0].banco
-    for numero, chegado in enumerate(chegados, 1):
-        pedido = pedidos.com_total(com_id(banco_de_pedidos, chegado))
-        ids.append(pedido["id"])
-        if existe(banco_de_pedidos, pedido["id"]):
-            repetidos.append(pedido["id"])
+    for pedido_novo in pedidos_novos:
+        id = escolher_id(banco_de_pedidos, pedido_novo)
+        if existe(banco_de_pedidos, id):
+            repetidos.append(id)
         else:
-            conduzir(pedido, participantes, log)
-        ultimo = numero == len(chegados)
-        if len(chegados) > POUCOS and (ultimo or num_terminal()):  # uma linha só, reescrita
-            print(f"{numero} de {len(chegados)} pedidos", end="\n" if ultimo else "\r", flush=True)
+            conduzir(pedidos.criar(id, pedido_novo), participantes, log)
+        ids.append(id)
+        mostrar_progresso(len(ids), len(pedidos_novos))
     dizer_repetidos(repetidos)
-    return [*dict.fromkeys(ids)]
+    return list(dict.fromkeys(ids))
 
 
-def recuperar_e_dizer(pasta: Path, participantes: list[Participante], log: Log) -> None:
-    """Resolve o que um programa morto deixou. Diz o que achou e como cada pedido terminou."""
-    achados = em_duvida(participantes)
-    if achados:
-        dizer(f"Recuperação: pedidos em dúvida: {len(achados)}. Quem responde é o log")
-        recuperar(participantes, log)
-        mostrar_finais(ler_todos(pasta, TABELAS), list(achados))
+def mostrar_progresso(feitos: int, total: int) -> None:
+    """Se os pedidos são muitos, reescreve uma linha com quantos já foram feitos."""
+    acabou = feitos == total
+    if total > POUCOS and (acabou or num_terminal()):
+        print(f"{feitos} de {total} pedidos", end="\n" if acabou else "\r", flush=True)
+
+
+def recuperar_e_mostrar(pasta: Path, participantes: list[Participante], log: Log) -> None:
+    """Resolve o que um programa morto deixou. Mostra o que achou e como cada pedido terminou."""
+    ids = list(em_duvida(participantes))
+    if ids:
+        dizer(f"Recuperação: pedidos em dúvida: {len(ids)}. Quem responde é o log")
     else:
         dizer("Recuperação: nada em dúvida")
+    recuperar(participantes, log)
+    mostrar_finais(ler_todos(pasta, TABELAS), ids)
 
 
-def mostrar_em_duvida(pasta: Path, palco: Palco) -> None:
+def mostrar_em_duvida(pasta: Path, diagrama: Diagrama) -> None:
     """Mostra quem prometeu o quê, o que isso trava e o que o log diz. Não resolve nada."""
-    achados = em_duvida(abrir_participantes(pasta, palco))
-    if not achados:
+    duvidas = em_duvida(abrir_participantes(pasta, diagrama))
+    if not duvidas:
         dizer("Nada em dúvida")
-    for id, prometeram in achados.items():
+    for id, prometeram in duvidas.items():
         dizer(f"{id} está em dúvida", "forte")
-        for quem in prometeram:
-            pedido = quem.promessas().get(id)
+        for participante in prometeram:
+            pedido = participante.promessas().get(id)
             if pedido:  # outro programa pode ter acabado de resolver
-                trava = ", ".join(quem.negocio.o_que_trava(pedido))
-                dizer(f"  █ {quem.nome.capitalize():10} prometeu e trava {trava}")
+                travas = ", ".join(participante.negocio.o_que_trava(pedido))
+                dizer(f"  █ {participante.nome.capitalize():10} prometeu e trava {travas}")
+        # Abrir um Log gravaria no arquivo, que pode estar com outro programa.
         linhas_do_log = (pasta / "coordenador.log").read_text("utf-8").splitlines()
         confirmado = f"{id} CONFIRMAR" in linhas_do_log
         dizer(f"  O log {'diz: CONFIRMAR' if confirmado else 'não diz nada sobre ele'}")
 
 
-def criar_opcoes() -> Opcoes:
-    opcoes = Opcoes(__doc__, com_pedidos=True, com_passo=True)
-    opcoes.add_argument("--estado", action="store_true", help="o estado dos quatro bancos, em JSON")
-    opcoes.add_argument("--limpar", action="store_true", help="só volta às linhas iniciais")
-    quebrar = opcoes.add_argument_group("quebrar e olhar")
-    quebrar.add_argument(
+def ler_opcoes() -> Namespace:
+    """Devolve as opções da linha de comando."""
+    parser = LinhaDeComando(__doc__, com_pedidos=True, com_passo=True)
+    parser.chave("--estado", "só mostra o estado dos quatro bancos, em JSON")
+    parser.chave("--limpar", "só restaura os dados iniciais")
+    parser.chave("--em-duvida", "só mostra quem prometeu o quê, o que isso trava e o que o log diz")
+    parser.chave("--recuperar", "só recupera")
+    parser.chave("--sem-recuperar", "conduz os pedidos sem recuperar antes")
+    falhas = parser.add_argument_group("falhas")
+    falhas.add_argument(
         "--cair-em",
         metavar="N",
         type=int,
-        help="morre de verdade depois da linha N, da recuperação ou do pedido",
+        help="morre de verdade depois do passo N do desenho, na recuperação ou no pedido",
     )
-    quebrar.add_argument(
-        "--fora-do-ar", metavar="DONO", choices=TABELAS, help=f"quem não vota: {', '.join(TABELAS)}"
+    falhas.add_argument(
+        "--fora-do-ar",
+        metavar="PARTICIPANTE",
+        choices=PARTICIPANTES,
+        help=f"quem não vota: {', '.join(PARTICIPANTES)}",
     )
-    quebrar.add_argument(
-        "--em-duvida",
-        action="store_true",
-        help="só mostra quem prometeu o quê, o que isso trava e o que o log diz",
-    )
-    quebrar.add_argument("--recuperar", action="store_true", help="só recupera")
-    quebrar.add_argument("--sem-recuperar", action="store_true", help="não recupera nada antes")
-    return opcoes
+    return parser.parse_args()
 
 
 if __name__ == "__main__":

@@ -1,24 +1,22 @@
-"""O coordenador da confirmação em duas fases (2PC).
+"""O coordenador do Two-Phase Commit, a confirmação em duas fases (2PC).
 
-Só ele decide, e só o log sabe o que ele decidiu. O log guarda apenas os CONFIRMAR: se não diz
-nada sobre um pedido, a decisão é ABORTAR. É a presunção de aborto (Mohan, Lindsay e
-Obermarck, "Transaction Management in the R* Distributed Database Management System", ACM TODS
-11(4), 1986).
+Só o coordenador decide, e só o log sabe o que ele decidiu. O log guarda apenas os CONFIRMAR, então
+um pedido que não está no log é abortado. É a presunção de aborto (Mohan, Lindsay e Obermarck,
+"Transaction Management in the R* Distributed Database Management System", ACM TODS 11(4), 1986).
 """
 
 import os
 from pathlib import Path
 
+from comum.pedido import Pedido
 from participante import Participante, Recusa
 
-# Um pedido inteiro: {"id": "p-1", "cliente": "ana", "cep": "01310-100", "total": 10000,
-#                     "itens": [{"produto": "livro", "quantidade": 2}]}
 
+def conduzir(pedido: Pedido, participantes: list[Participante], log: "Log") -> None:
+    """Leva um pedido pelas duas fases, até ele ser confirmado em todos ou abortado em todos.
 
-def conduzir(pedido: dict, participantes: list[Participante], log: "Log") -> None:
-    """Leva um pedido pelas duas fases. Quem chama esta função é app.py.
-
-    Os avisos vão do último ao primeiro: quando Pedidos mostra o fim, ele já vale nos outros.
+    Os avisos vão do último participante ao primeiro, que é Pedidos. Assim, quando Pedidos mostra
+    o fim do pedido, os outros já fizeram a parte deles.
     """
     prometeram = []
 
@@ -52,25 +50,25 @@ def recuperar(participantes: list[Participante], log: "Log") -> None:
 
 
 def em_duvida(participantes: list[Participante]) -> dict[str, list[Participante]]:
-    """{id do pedido: quem prometeu e ainda não sabe a decisão}."""
-    achados: dict[str, list[Participante]] = {}
+    """Devolve {id do pedido: os participantes que prometeram e ainda não sabem a decisão}."""
+    duvidas: dict[str, list[Participante]] = {}
     for participante in participantes:
         for id in participante.promessas():
-            achados.setdefault(id, []).append(participante)
-    return achados
+            duvidas.setdefault(id, []).append(participante)
+    return duvidas
 
 
 class Log:
     """O arquivo coordenador.log: um texto com uma linha para cada pedido confirmado.
 
-    Nenhuma linha é apagada: depois de uma queda de energia, uma promessa já cumprida pode
+    Nenhuma linha é apagada. Depois de uma queda de energia, uma promessa já cumprida pode
     reaparecer, e `recuperar` vai perguntar por ela outra vez.
     """
 
     def __init__(self, pasta: Path):
         self.arquivo = open(pasta / "coordenador.log", "a", encoding="utf-8", newline="\n")
-        # Um programa morto pode ter deixado meia linha: esta quebra separa a próxima. E força ao
-        # disco a última decisão, se ele morreu antes de forçar.
+        # Um programa morto pode ter deixado meia linha, ou uma decisão que não chegou ao disco.
+        # Esta quebra de linha, forçada, resolve os dois casos.
         self.forcar("")
 
     def decidir(self, id: str) -> None:
@@ -82,7 +80,9 @@ class Log:
         return f"{id} CONFIRMAR" in self.linhas()
 
     def linhas(self) -> list[str]:
-        return Path(self.arquivo.name).read_text("utf-8").splitlines()
+        """Devolve as linhas do log, como "p-1 CONFIRMAR", sem as que estão vazias."""
+        texto = Path(self.arquivo.name).read_text("utf-8")
+        return [linha for linha in texto.splitlines() if linha]
 
     def forcar(self, linha: str) -> None:
         """Escreve a linha e espera ela chegar ao disco, a salvo de uma queda de energia."""

@@ -1,107 +1,106 @@
-"""O que a turma vê da 2PC, e onde o programa para ou morre.
+"""O desenho da 2PC, e as opções que interferem nela: --passo, --cair-em e --fora-do-ar.
 
 Os participantes e o log são os de verdade. Aqui, eles também mostram o que acabaram de fazer.
 """
 
 import os
 from argparse import Namespace
+from pathlib import Path
 from queue import SimpleQueue
 
-from comum.terminal import Raias, curto, dizer, ler_linhas, recusar
+from comum.banco import Banco
+from comum.pedido import Pedido
+from comum.raias import Raias
+from comum.terminal import abreviar, dizer, ler_linhas, sair_com_erro
 from coordenador import Log
-from participante import Participante, Recusa
+from participante import Negocio, Participante, Recusa
 
 
-class Palco(Raias):
-    """O desenho, em linhas numeradas. `█` marca quem prometeu e ainda não cumpriu nem desfez.
+class Diagrama:
+    """O desenho, em passos numerados. `█` marca quem prometeu e ainda não cumpriu nem desfez.
 
-    donos: os nomes das raias, depois da do coordenador. escolha: as opções de app.py.
+    nomes: os dos participantes. opcoes: as de app.py; com --passo, o diagrama lê a entrada padrão.
     """
 
-    def __init__(self, donos: list[str], escolha: Namespace):
-        super().__init__(["coordenador", *donos], marca="█")
-        self.escolha, self.numero = escolha, 0
-        self.desenha = True  # False se há pedidos demais
+    def __init__(self, nomes: list[str], opcoes: Namespace):
+        self.raias = Raias(["coordenador", *nomes], marca="█")
+        self.opcoes = opcoes
         self.participantes: list[Participante] = []
         self.enters: SimpleQueue[str | None] = SimpleQueue()
-        if escolha.passo:
+        self.recomecar(visivel=True)
+        if opcoes.passo:
             ler_linhas(self.enters.put)
 
+    def recomecar(self, visivel: bool) -> None:
+        """Volta a contar os passos a partir de 1. visivel: se eles aparecem na tela."""
+        self.numero = 0
+        self.visivel = visivel
+
     def mostrar(self, id: str, de: str, para: str, texto: str, nota: str = "") -> None:
-        """Desenha a próxima linha. Depois espera um Enter ou morre, se alguém pediu isso."""
+        """Desenha um passo do pedido `id`. Depois espera um Enter ou morre, se as opções pedem."""
         self.numero += 1
-        if self.desenha:
+        if self.visivel:
             if self.numero == 1:
-                dizer(self.cabecalho(), "forte")
-            dizer(
-                self.linha(
-                    f"{curto(id, 7):4}{self.numero:3}",
-                    de,
-                    para,
-                    texto,
-                    self.quem_prometeu(),
-                    nota=nota,
-                )
-            )
-        if self.numero == self.escolha.cair_em:
+                dizer(self.raias.cabecalho(), "forte")
+            rotulo = f"{abreviar(id, 7):4}{self.numero:3}"
+            travados = [quem.nome for quem in self.participantes if quem.promessas()]
+            dizer(self.raias.linha(rotulo, de, para, texto, travados, nota=nota))
+        if self.numero == self.opcoes.cair_em:
             dizer(f"--cair-em {self.numero}: o programa morre aqui", "vermelho")
-            os._exit(137)  # como um `kill -9`: nada mais é gravado nem fechado
-        if self.escolha.passo and self.enters.get() is None:
-            recusar("--passo: a entrada acabou, e ninguém pode teclar Enter")
-
-    def quem_prometeu(self) -> list[str]:
-        return [quem.nome for quem in self.participantes if quem.promessas()]
+            os._exit(137)  # como num `kill -9`, nada mais é gravado nem fechado
+        if self.opcoes.passo and self.enters.get() is None:
+            sair_com_erro("--passo: a entrada acabou, e ninguém pode teclar Enter")
 
 
-class ParticipanteNoPalco(Participante):
-    """Um participante à vista da turma."""
+class ParticipanteNoDiagrama(Participante):
+    """Um participante que desenha as mensagens que troca com o coordenador."""
 
-    def __init__(self, negocio, banco, palco: Palco):
-        super().__init__(negocio, banco)
-        self.palco = palco
+    def __init__(self, nome: str, negocio: Negocio, banco: Banco, diagrama: Diagrama):
+        super().__init__(nome, negocio, banco)
+        self.diagrama = diagrama
 
-    def preparar(self, pedido: dict) -> None:
-        """Mostra a pergunta antes e a resposta depois."""
+    def preparar(self, pedido: Pedido) -> None:
+        """Desenha a pergunta, prepara e desenha o voto. Fora do ar, levanta Recusa."""
         id = pedido["id"]
-        self.palco.mostrar(id, "coordenador", self.nome, "preparar")
-        if self.palco.escolha.fora_do_ar == self.nome:
-            recusa = Recusa(f"{self.nome.capitalize()} não responde")
-            self.palco.mostrar(id, "coordenador", "coordenador", f"{recusa}: é um NÃO")
-            raise recusa
+        self.diagrama.mostrar(id, "coordenador", self.nome, "preparar")
+        if self.diagrama.opcoes.fora_do_ar == self.nome:
+            motivo = f"{self.nome.capitalize()} não responde"
+            self.diagrama.mostrar(id, "coordenador", "coordenador", f"{motivo}: é um NÃO")
+            raise Recusa(motivo)
         try:
             super().preparar(pedido)
         except Recusa as recusa:
-            self.palco.mostrar(id, self.nome, "coordenador", f"NÃO: {recusa}")
+            self.diagrama.mostrar(id, self.nome, "coordenador", f"NÃO: {recusa}")
             raise
-        trava = ", ".join(self.negocio.o_que_trava(pedido))
-        self.palco.mostrar(id, self.nome, "coordenador", "SIM", nota=f"trava {trava}")
+        travas = ", ".join(self.negocio.o_que_trava(pedido))
+        self.diagrama.mostrar(id, self.nome, "coordenador", "SIM", nota=f"trava {travas}")
 
     def confirmar(self, id: str) -> None:
+        """Confirma e depois desenha."""
         super().confirmar(id)
-        self.palco.mostrar(id, "coordenador", self.nome, "confirmar")
+        self.diagrama.mostrar(id, "coordenador", self.nome, "confirmar")
 
     def abortar(self, id: str, motivo: str) -> None:
+        """Aborta e depois desenha."""
         super().abortar(id, motivo)
-        self.palco.mostrar(id, "coordenador", self.nome, "abortar")
+        self.diagrama.mostrar(id, "coordenador", self.nome, "abortar")
 
 
-class LogNoPalco(Log):
-    """O log à vista da turma."""
+class LogNoDiagrama(Log):
+    """Um log que desenha o que o coordenador grava e consulta nele."""
 
-    def __init__(self, pasta, palco: Palco):
+    def __init__(self, pasta: Path, diagrama: Diagrama):
         super().__init__(pasta)
-        self.palco = palco
+        self.diagrama = diagrama
 
     def decidir(self, id: str) -> None:
+        """Grava a decisão e depois desenha."""
         super().decidir(id)
-        self.palco.mostrar(id, "coordenador", "coordenador", "CONFIRMAR, forçado ao log")
+        self.diagrama.mostrar(id, "coordenador", "coordenador", "CONFIRMAR, forçado ao log")
 
     def decidiu(self, id: str) -> bool:
+        """Diz se o log tem CONFIRMAR para este pedido e desenha a resposta."""
         decidido = super().decidiu(id)
-        self.palco.mostrar(
-            id,
-            "coordenador",
-            "coordenador",
-            "o log tem CONFIRMAR" if decidido else "não há decisão gravada: ABORTAR",
-        )
+        texto = "o log tem CONFIRMAR" if decidido else "não há decisão gravada: ABORTAR"
+        self.diagrama.mostrar(id, "coordenador", "coordenador", texto)
         return decidido

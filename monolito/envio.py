@@ -5,9 +5,11 @@ Prometer:  só confere se a transportadora entrega no CEP
 Cumprir:   despacha
 Desfazer:  nada
 
-Quem chama estas funções é participante.py. Leia lado a lado com microsservicos/servico_envio.py.
+O protocolo está em participante.py. Leia lado a lado com microsservicos/servico_envio.py.
 """
 
+from comum.banco import Banco
+from comum.pedido import Pedido
 from participante import Recusa
 
 TABELAS = """
@@ -17,18 +19,21 @@ CREATE TABLE IF NOT EXISTS envios (
 SEM_ENTREGA = "69"  # a transportadora simulada não entrega em CEPs que começam assim
 
 
-def o_que_trava(pedido):
+def o_que_trava(pedido: Pedido) -> list[str]:
+    """Devolve o id do pedido, ou seja, nada de que outro pedido precise."""
     return [pedido["id"]]
 
 
-def prometer(banco, pedido):
+def prometer(banco: Banco, pedido: Pedido) -> None:
+    """Levanta Recusa se a transportadora não entrega no CEP. Não grava nada."""
     if pedido["cep"].startswith(SEM_ENTREGA):
         raise Recusa("CEP fora da área de entrega")
 
 
-def cumprir(banco, pedido):
+def cumprir(banco: Banco, pedido: Pedido) -> None:
+    """Despacha o pacote."""
     banco.execute("INSERT INTO envios VALUES (:id, :cep, 'despachado')", pedido)
 
 
-def desfazer(banco, pedido, motivo):
-    """Nada foi despachado: não há o que desfazer."""
+def desfazer(banco: Banco, pedido: Pedido, motivo: str) -> None:
+    """Não faz nada, porque nada foi despachado."""

@@ -5,9 +5,11 @@ Prometer:  só confere se há todos os itens; nada sai da prateleira ainda
 Cumprir:   tira os itens da prateleira
 Desfazer:  nada
 
-Quem chama estas funções é participante.py. Leia lado a lado com microsservicos/servico_estoque.py.
+O protocolo está em participante.py. Leia lado a lado com microsservicos/servico_estoque.py.
 """
 
+from comum.banco import Banco
+from comum.pedido import Pedido
 from participante import Recusa
 
 TABELAS = """
@@ -22,22 +24,24 @@ INSERT OR IGNORE INTO produtos VALUES
 """
 
 
-def o_que_trava(pedido):
+def o_que_trava(pedido: Pedido) -> list[str]:
+    """Devolve os produtos do pedido. Nenhum outro pedido pode levá-los até a decisão."""
     return [item["produto"] for item in pedido["itens"]]
 
 
-def prometer(banco, pedido):
+def prometer(banco: Banco, pedido: Pedido) -> None:
+    """Levanta Recusa se um produto não existe ou se faltam unidades. Não grava nada."""
     for item in pedido["itens"]:
-        produto = banco.execute(
-            "SELECT quantidade FROM produtos WHERE produto = :produto", item
-        ).fetchone()
+        consulta = "SELECT quantidade FROM produtos WHERE produto = :produto"
+        produto = banco.execute(consulta, item).fetchone()
         if not produto:
             raise Recusa("produto desconhecido")
         if produto[0] < item["quantidade"]:
             raise Recusa("estoque insuficiente")
 
 
-def cumprir(banco, pedido):
+def cumprir(banco: Banco, pedido: Pedido) -> None:
+    """Tira os itens da prateleira e anota que são deste pedido."""
     for item in pedido["itens"]:
         banco.execute(
             "UPDATE produtos SET quantidade = quantidade - :quantidade WHERE produto = :produto",
@@ -49,5 +53,5 @@ def cumprir(banco, pedido):
         )
 
 
-def desfazer(banco, pedido, motivo):
-    """Nada saiu da prateleira: não há o que desfazer."""
+def desfazer(banco: Banco, pedido: Pedido, motivo: str) -> None:
+    """Não faz nada, porque nada saiu da prateleira."""

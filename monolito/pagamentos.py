@@ -5,10 +5,11 @@ Prometer:  só confere se o saldo dá; ainda não cobra nada
 Cumprir:   cobra
 Desfazer:  nada
 
-Quem chama estas funções é participante.py. Leia lado a lado com
-microsservicos/servico_pagamentos.py.
+O protocolo está em participante.py. Leia lado a lado com microsservicos/servico_pagamentos.py.
 """
 
+from comum.banco import Banco
+from comum.pedido import Pedido
 from participante import Recusa
 
 TABELAS = """
@@ -22,24 +23,26 @@ INSERT OR IGNORE INTO clientes VALUES
 """
 
 
-def o_que_trava(pedido):
+def o_que_trava(pedido: Pedido) -> list[str]:
+    """Devolve o cliente. Nenhum outro pedido pode gastar o saldo dele até a decisão."""
     return [pedido["cliente"]]
 
 
-def prometer(banco, pedido):
-    cliente = banco.execute(
-        "SELECT saldo FROM clientes WHERE cliente = :cliente", pedido
-    ).fetchone()
+def prometer(banco: Banco, pedido: Pedido) -> None:
+    """Levanta Recusa se o cliente não existe ou não tem saldo. Não grava nada."""
+    consulta = "SELECT saldo FROM clientes WHERE cliente = :cliente"
+    cliente = banco.execute(consulta, pedido).fetchone()
     if not cliente:
         raise Recusa("cliente desconhecido")
     if cliente[0] < pedido["total"]:
         raise Recusa("saldo insuficiente")
 
 
-def cumprir(banco, pedido):
+def cumprir(banco: Banco, pedido: Pedido) -> None:
+    """Tira do saldo o total, em centavos, e anota a cobrança."""
     banco.execute("UPDATE clientes SET saldo = saldo - :total WHERE cliente = :cliente", pedido)
     banco.execute("INSERT INTO cobrancas VALUES (:id, :cliente, :total)", pedido)
 
 
-def desfazer(banco, pedido, motivo):
-    """Nada saiu do saldo: não há o que desfazer."""
+def desfazer(banco: Banco, pedido: Pedido, motivo: str) -> None:
+    """Não faz nada, porque nada saiu do saldo."""

@@ -1,74 +1,94 @@
-"""O que todo participante faz: promete e depois cumpre ou desfaz.
+"""O que todo participante da 2PC faz: promete (prepare) e depois cumpre (commit) ou desfaz (abort).
 
 A promessa é gravada antes do SIM, com o pedido inteiro. Até saber o que o coordenador decidiu, quem
 prometeu não pode desistir nem deixar outro pedido mexer no que travou.
 """
 
 import json
-import sqlite3
-from types import ModuleType
+from typing import Protocol
 
-from comum.banco import transacao
+from comum.banco import Banco, transacao
+from comum.pedido import Pedido
 
-TABELAS = """
+PROMESSAS = """
 CREATE TABLE IF NOT EXISTS promessas (  -- corpo: o pedido inteiro, em JSON
     pedido TEXT PRIMARY KEY, corpo TEXT NOT NULL);
 """
 
 
 class Recusa(Exception):
-    """O NÃO de um participante. O texto é o motivo."""
+    """O voto NÃO de um participante. `str(recusa)` é o motivo."""
+
+
+class Negocio(Protocol):
+    """O que um arquivo de negócio, como estoque.py, precisa ter."""
+
+    TABELAS: str  # o SQL que cria as tabelas e os dados iniciais
+
+    def o_que_trava(self, pedido: Pedido) -> list[str]:
+        """Devolve os nomes do que fica travado enquanto o pedido está em dúvida."""
+
+    def prometer(self, banco: Banco, pedido: Pedido) -> None:
+        """Levanta Recusa se não vai ser possível cumprir."""
+
+    def cumprir(self, banco: Banco, pedido: Pedido) -> None:
+        """Faz o que foi prometido. Não pode mais recusar."""
+
+    def desfazer(self, banco: Banco, pedido: Pedido, motivo: str) -> None:
+        """Desfaz o que `prometer` gravou."""
 
 
 class Participante:
-    """Um dono de dados.
+    """Um negócio com o banco dele, pronto para votar e obedecer ao coordenador."""
 
-    negocio: o módulo dele, como estoque.py, com `o_que_trava`, `prometer`, `cumprir` e `desfazer`.
-    """
+    def __init__(self, nome: str, negocio: Negocio, banco: Banco):
+        self.nome = nome
+        self.negocio = negocio
+        self.banco = banco
 
-    def __init__(self, negocio: ModuleType, banco: sqlite3.Connection):
-        self.negocio, self.banco, self.nome = negocio, banco, negocio.__name__
-
-    def preparar(self, pedido: dict) -> None:
-        """Fase 1. Terminar sem exceção é um SIM: a promessa está no disco. Recusa é um NÃO."""
+    def preparar(self, pedido: Pedido) -> None:
+        """Fase 1. Grava a promessa no disco, o que é votar SIM, ou levanta Recusa, que é o NÃO."""
         with transacao(self.banco):
             self.recusar_travado(pedido)
             self.negocio.prometer(self.banco, pedido)
-            self.banco.execute(
-                "INSERT INTO promessas VALUES (?, ?)", (pedido["id"], json.dumps(pedido))
-            )
+            corpo = json.dumps(pedido)
+            self.banco.execute("INSERT INTO promessas VALUES (?, ?)", (pedido["id"], corpo))
 
-    # Na fase 2, cumprir e esquecer a promessa são uma transação só: ninguém cumpre duas vezes.
-    # E ninguém espera pelo disco. Se a energia cair, o que foi feito pode sumir. Nesse caso, a
-    # promessa reaparece, o log ainda diz CONFIRMAR, e o participante cumpre de novo.
+    # A fase 2 é idempotente, porque cumprir e apagar a promessa são uma transação só. Ela não
+    # espera pelo disco, então pode sumir numa queda de energia. Nesse caso, a promessa reaparece,
+    # o log ainda diz CONFIRMAR, e o participante cumpre de novo.
 
     def confirmar(self, id: str) -> None:
-        """Fase 2. Cumpre o que prometeu."""
+        """Fase 2. Cumpre a promessa deste pedido. Se não há promessa, não faz nada."""
         with transacao(self.banco, forcada=False):
-            self.negocio.cumprir(self.banco, self.esquecer_promessa(id))
+            pedido = self.retirar_promessa(id)
+            if pedido:
+                self.negocio.cumprir(self.banco, pedido)
 
     def abortar(self, id: str, motivo: str) -> None:
-        """Fase 2. Desfaz o que `prometer` já tinha feito. Quase sempre, nada."""
+        """Fase 2. Desfaz a promessa deste pedido. Se não há promessa, não faz nada."""
         with transacao(self.banco, forcada=False):
-            self.negocio.desfazer(self.banco, self.esquecer_promessa(id), motivo)
+            pedido = self.retirar_promessa(id)
+            if pedido:
+                self.negocio.desfazer(self.banco, pedido, motivo)
 
-    def esquecer_promessa(self, id: str) -> dict:
-        """Apaga a promessa e devolve o pedido."""
-        pedido = self.promessas()[id]
+    def retirar_promessa(self, id: str) -> Pedido | None:
+        """Apaga a promessa e devolve o pedido dela, ou None se não havia promessa."""
+        pedido = self.promessas().get(id)
         self.banco.execute("DELETE FROM promessas WHERE pedido = ?", (id,))
         return pedido
 
-    def promessas(self) -> dict[str, dict]:
-        """{id: pedido}, só com o que ainda não foi cumprido nem desfeito."""
+    def promessas(self) -> dict[str, Pedido]:
+        """Devolve {id: pedido}, com o que foi prometido e ainda não foi cumprido nem desfeito."""
         linhas = self.banco.execute("SELECT pedido, corpo FROM promessas")
         return {id: json.loads(corpo) for id, corpo in linhas}
 
-    def recusar_travado(self, pedido: dict) -> None:
-        """Levanta Recusa se um pedido em dúvida trava algo de que este precisa.
+    def recusar_travado(self, pedido: Pedido) -> None:
+        """Levanta Recusa se um pedido em dúvida trava algo de que este pedido precisa.
 
-        Os pedidos vêm um de cada vez. Por isso, só com --sem-recuperar pode haver algum em dúvida.
+        Como os pedidos vêm um de cada vez, isso só acontece com --sem-recuperar.
         """
         for id, prometido in self.promessas().items():
-            for algo in self.negocio.o_que_trava(pedido):
-                if algo in self.negocio.o_que_trava(prometido):
-                    raise Recusa(f"{algo} travado por {id}, em dúvida")
+            for recurso in self.negocio.o_que_trava(pedido):
+                if recurso in self.negocio.o_que_trava(prometido):
+                    raise Recusa(f"{recurso} travado por {id}, em dúvida")

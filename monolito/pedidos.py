@@ -5,9 +5,11 @@ Prometer:  grava o pedido como pendente; nunca diz NÃO
 Cumprir:   muda para concluido
 Desfazer:  muda para cancelado, com o motivo
 
-Quem chama estas funções é participante.py (`com_total`, app.py). Leia lado a lado com
-microsservicos/servico_pedidos.py.
+O protocolo está em participante.py. Leia lado a lado com microsservicos/servico_pedidos.py.
 """
+
+from comum.banco import Banco
+from comum.pedido import Compra, Pedido
 
 TABELAS = """
 CREATE TABLE IF NOT EXISTS pedidos (
@@ -18,27 +20,31 @@ CREATE TABLE IF NOT EXISTS pedidos (
 PRECOS = {"livro": 5000, "caneca": 2500, "teclado": 20000, "notebook": 450000}  # centavos
 
 
-def com_total(pedido):
-    """Devolve o pedido com o total, em centavos. Um produto desconhecido custa 0."""
+def criar(id: str, compra: Compra) -> Pedido:
+    """Devolve o pedido com o total em centavos (um produto desconhecido custa 0), sem gravar."""
     total = 0
-    for item in pedido["itens"]:
+    for item in compra["itens"]:
         total += PRECOS.get(item["produto"], 0) * item["quantidade"]
-    return {**pedido, "total": total}
+    return {"id": id, **compra, "total": total, "motivo": None}
 
 
-def o_que_trava(pedido):
+def o_que_trava(pedido: Pedido) -> list[str]:
+    """Devolve o id do pedido, ou seja, nada de que outro pedido precise."""
     return [pedido["id"]]
 
 
-def prometer(banco, pedido):
+def prometer(banco: Banco, pedido: Pedido) -> None:
+    """Grava o pedido como pendente. Nunca recusa."""
     banco.execute("INSERT INTO pedidos VALUES (:id, :cliente, :total, 'pendente', NULL)", pedido)
 
 
-def cumprir(banco, pedido):
+def cumprir(banco: Banco, pedido: Pedido) -> None:
+    """Marca o pedido como concluído."""
     banco.execute("UPDATE pedidos SET estado = 'concluido' WHERE pedido = :id", pedido)
 
 
-def desfazer(banco, pedido, motivo):
+def desfazer(banco: Banco, pedido: Pedido, motivo: str) -> None:
+    """Marca o pedido como cancelado e guarda o motivo."""
     banco.execute(
         "UPDATE pedidos SET estado = 'cancelado', motivo = ? WHERE pedido = ?",
         (motivo, pedido["id"]),
