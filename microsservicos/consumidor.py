@@ -1,81 +1,99 @@
-"""A vida de um serviço: entra no RabbitMQ e trabalha; se a conexão cai, entra de novo."""
+"""O laço de um serviço: entra no RabbitMQ e consome a fila. Se a conexão cai, entra de novo."""
 
 import time
 from argparse import Namespace
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Mapping
 from typing import NoReturn
 
-import rabbitmq  # antes de fila.py, porque diz o que fazer se faltar o pika
-from comum.banco import abrir, entrar, nome_da_loja
-from comum.pedido import Opcoes
-from comum.terminal import DO_LANCADOR, dizer, ouvir_entrada
-from coreografia import Evento, conferir_servico
-from diagrama_saga import Desenho
-from fila import VALIDADE, AMQPError, Fila
-from servico import TABELAS, Servico
+from comum.banco import abrir
+from comum.opcoes import LinhaDeComando
+from comum.terminal import DO_LANCADOR, configurar_terminal, dizer, ouvir_entrada
+from comum.travas import compartilhar, nome_da_loja
+from conexao import MOTIVOS, SEM_RABBITMQ, ErroDoRabbitMQ, conectar, enderecos, explicar
+from coreografia import Tratador
+from diagrama_saga import Diagrama, FilaNoDiagrama
+from fila import Fila
+from servico import RESPOSTAS, FilaDeEventos, Servico
+from validacao import conferir_servico
+
+AbrirSagas = Callable[[Servico, FilaDeEventos, int], int]  # a função de servico_pedidos.py
 
 
-def servir(nome: str, tabelas: str, ouve: dict[str, Callable], descricao: str) -> None:
-    """O programa de um serviço. Pedidos tem um só dele, porque também recebe pedidos."""
-    escolha = Opcoes(descricao, com_passo=True).parse_args()
-    viver(abrir_servico(nome, tabelas, ouve, escolha), escolha)
+def servir(nome: str, tabelas: str, ouve: Mapping[str, Tratador], descricao: str) -> NoReturn:
+    """É o `main` de um serviço, com as TABELAS e o OUVE dele. descricao: o texto do --help."""
+    configurar_terminal()
+    opcoes = LinhaDeComando(descricao, com_passo=True).parse_args()
+    consumir(abrir_servico(nome, tabelas, ouve, opcoes), opcoes)
 
 
 def abrir_servico(
-    nome: str, tabelas: str, ouve: dict[str, Callable], escolha: Namespace
+    nome: str, tabelas: str, ouve: Mapping[str, Tratador], opcoes: Namespace
 ) -> Servico:
-    """O serviço, com o banco dele, na loja de --dados."""
-    conferir_servico(nome, ouve)
-    pasta = escolha.dados / "microsservicos"
-    entrar(pasta)
-    return Servico(nome, ouve, abrir(pasta / f"{nome}.db", tabelas + TABELAS))
+    """Devolve o serviço, com o banco dele na pasta de --dados.
 
-
-class FilaNaTela(Fila):
-    """Uma fila que desenha cada evento um instante antes de publicar."""
-
-    def __init__(self, conexao: rabbitmq.Connection, loja: str, desenho: Desenho):
-        super().__init__(conexao, loja, desenho.servico)
-        self.desenho = desenho
-
-    def publicar(self, eventos: Iterable[Evento]) -> None:
-        super().publicar(self.desenho.um_a_um(list(eventos)))
-
-
-def viver(
-    servico: Servico,
-    escolha: Namespace,
-    abrir_sagas: Callable[[Servico, Fila, int], int] | None = None,
-) -> NoReturn:
-    """Dá os quatro passos a cada lote de eventos, para sempre. abrir_sagas: só Pedidos tem.
-
-    Se a conexão cai, faz tudo outra vez: o que ficou sem ack volta à fila.
+    Antes de gravar qualquer coisa, encerra o programa se `ouve` ou RABBITMQ_URL estão errados.
     """
-    loja = nome_da_loja(escolha.dados / "microsservicos")
-    desenho = Desenho(servico.nome, escolha.passo)
-    if escolha.passo or DO_LANCADOR:
-        ouvir_entrada(desenho.enter)
-    dito = ""
+    conferir_servico(nome, ouve)
+    enderecos()
+    pasta = opcoes.dados / "microsservicos"
+    compartilhar(pasta)
+    return Servico(nome, ouve, abrir(pasta / f"{nome}.db", tabelas + RESPOSTAS))
+
+
+def consumir(
+    servico: Servico, opcoes: Namespace, abrir_sagas: AbrirSagas | None = None
+) -> NoReturn:
+    """Processa um lote depois do outro, até o programa morrer. Só Pedidos passa `abrir_sagas`.
+
+    Quando a conexão cai, o que ficou sem ack volta à fila, e o serviço entra de novo.
+    """
+    loja = nome_da_loja(opcoes.dados / "microsservicos")
+    diagrama = Diagrama(servico.nome, opcoes.passo)
+    if opcoes.passo or DO_LANCADOR:
+        ouvir_entrada(diagrama.enter)
+    avisos = Avisos(servico.nome)
     while True:
         try:
-            conexao, onde = rabbitmq.conectar()
+            conexao, onde = conectar()
             with conexao:
-                fila = FilaNaTela(conexao, loja, desenho)
-                outros = f" (outras conexões ouvindo: {fila.outros})" if fila.outros else ""
-                dizer(f"{servico.nome}: ouvindo a fila {fila.nome}, em {onde}{outros}")
-                dito, abertas, usadas_em = "", 0, time.monotonic()
+                conexao.add_on_connection_blocked_callback(avisos.bloqueado)
+                fila = Fila(conexao, loja, servico.nome)
+                avisos.ouvindo(fila, onde)
+                fila_no_diagrama = FilaNoDiagrama(fila, diagrama)
+                ultimo_aberto = 0
                 while True:
                     if abrir_sagas:
-                        abertas = abrir_sagas(servico, fila, abertas)
+                        ultimo_aberto = abrir_sagas(servico, fila_no_diagrama, ultimo_aberto)
                     if fila.esperar():
-                        servico.processar_lote(fila)
-                    elif time.monotonic() - usadas_em > VALIDADE / 24:
-                        rabbitmq.usar_filas(fila.canal, loja)
-                        usadas_em = time.monotonic()
-        except AMQPError as erro:
+                        servico.processar_lote(fila_no_diagrama)
+        except ErroDoRabbitMQ as erro:
             # Sob o lançador, quem diz que não há RabbitMQ é rabbitmq.py.
-            calado = DO_LANCADOR and isinstance(erro, rabbitmq.SEM_RABBITMQ)
-            if str(erro) != dito and not calado:
-                dizer(f"{servico.nome}: esperando o RabbitMQ: {erro}")
-            dito = str(erro)
+            if not (DO_LANCADOR and isinstance(erro, SEM_RABBITMQ)):
+                avisos.esperando(explicar(erro))
         time.sleep(0.5)
+
+
+class Avisos:
+    """O que um serviço diz sobre a conexão dele."""
+
+    def __init__(self, servico: str):
+        self.servico = servico
+        self.ultimo_motivo = ""
+
+    def ouvindo(self, fila: Fila, onde: str) -> None:
+        """Diz a fila, o endereço do RabbitMQ e se outro programa ouve a mesma fila."""
+        aviso = f"{self.servico}: ouvindo a fila {fila.nome}, em {onde}"
+        if fila.outros_consumidores:
+            aviso += f" (outras conexões ouvindo: {fila.outros_consumidores})"
+        dizer(aviso)
+        self.ultimo_motivo = ""
+
+    def esperando(self, motivo: str) -> None:
+        """Diz por que o serviço espera, se o motivo não é o mesmo da última tentativa."""
+        if motivo != self.ultimo_motivo:
+            dizer(f"{self.servico}: esperando o RabbitMQ: {motivo}")
+        self.ultimo_motivo = motivo
+
+    def bloqueado(self, *_: object) -> None:
+        """Repassa o aviso do RabbitMQ de que ele parou de aceitar eventos."""
+        self.esperando(MOTIVOS["ConnectionBlocked"])

@@ -1,14 +1,13 @@
-"""O que a turma vê de um serviço, e onde ele para e espera.
-
-Quem chama `um_a_um` é programa.py: cada evento é publicado um instante depois de ser desenhado.
-"""
+"""O desenho da saga e a espera de --passo. Cada evento é desenhado logo antes de ser publicado."""
 
 import threading
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
-from comum.terminal import DO_LANCADOR, POUCOS, Raias, curto, dizer
+from comum.raias import Raias
+from comum.terminal import DO_LANCADOR, POUCOS, abreviar, dizer
 from coreografia import EVENTOS, SERVICOS, Evento
+from servico import FilaDeEventos
 
 RAIAS = Raias(SERVICOS, marca="░")
 PODEM_DESFAZER = {  # evento: quem talvez ainda tenha algo a desfazer, além de quem publica
@@ -19,71 +18,89 @@ PODEM_DESFAZER = {  # evento: quem talvez ainda tenha algo a desfazer, além de 
 }
 
 
-def setas(evento: Evento, sinal: str = "", quantos: int = 1) -> str:
-    """Uma linha com uma seta para cada serviço que ouve o evento. Se ninguém ouve, um ponto.
+def setas(evento: Evento, repetido: bool = False, quantos: int = 1) -> str:
+    """Devolve uma linha com uma seta para cada ouvinte do evento ou, se ninguém ouve, um ponto.
 
-    sinal: o que vem logo depois do nome do evento. quantos: quantos eventos a seta representa.
+    repetido: se o nome do evento leva um `*`. quantos: quantos eventos a seta representa.
     """
-    pedido = evento.pedido
-    inicio = curto(pedido["id"], 10) if quantos == 1 else f"{quantos} ×"
-    quem, ouvem = EVENTOS[evento.tipo]
-    texto = f"{evento.tipo}{sinal}"
-    if not ouvem:
-        if pedido["motivo"] and quantos == 1:
-            texto += f": {pedido['motivo']}"
-        return RAIAS.linha(inicio, quem, quem, texto)
+    rotulo = abreviar(evento.id_do_pedido, 10) if quantos == 1 else f"{quantos} ×"
+    publicador, ouvintes = EVENTOS[evento.tipo]
+    texto = f"{evento.tipo}*" if repetido else evento.tipo
+    motivo = evento.pedido["motivo"]
+    if not ouvintes:
+        if motivo and quantos == 1:
+            texto += f": {motivo}"
+        return RAIAS.linha(rotulo, publicador, publicador, texto)
     marcadas = PODEM_DESFAZER.get(evento.tipo, [])
-    traco = "═" if pedido["motivo"] else "─"
+    traco = "═" if motivo else "─"
     return "\n".join(
-        RAIAS.linha(inicio, quem, ouvinte, texto, marcadas, traco) for ouvinte in ouvem
+        RAIAS.linha(rotulo, publicador, ouvinte, texto, marcadas, traco) for ouvinte in ouvintes
     )
 
 
-class Desenho:
+class Diagrama:
     """Desenha o que um serviço publica. passo: se cada evento espera um Enter."""
 
     def __init__(self, servico: str, passo: bool):
-        self.servico, self.passo = servico, passo
+        self.servico = servico
+        self.passo = passo
         self.enter = threading.Event()
-        self.publicados: set[str] = set()  # os eventos deste programa, desde o início
-        self.vistos: set[str] = set()  # os pedidos deles
+        self.eventos_vistos: set[str] = set()  # os ids, desde que o programa começou
+        self.pedidos_vistos: set[str] = set()
 
-    def um_a_um(self, eventos: list[Evento]) -> Iterator[Evento]:
-        """Devolve os mesmos eventos, já desenhados. Se são muitos, cada tipo é uma seta só."""
+    def desenhar(self, eventos: list[Evento]) -> Iterator[Evento]:
+        """Devolve os mesmos eventos, um a um, já desenhados. Se são muitos, desenha um resumo."""
         if len(eventos) > POUCOS and not self.passo:
-            self.nomear_raias(eventos)
-            quantos = Counter(evento.tipo for evento in eventos)
-            um_de_cada = {evento.tipo: evento for evento in eventos}
-            for tipo, evento in um_de_cada.items():
-                dizer(setas(evento, quantos=quantos[tipo]))
-            self.publicados.update(evento.id for evento in eventos)
+            self._resumir(eventos)
             yield from eventos
             return
         for evento in eventos:
-            sinal = "*" if evento.repete or evento.id in self.publicados else ""
             if self.passo:
-                self.esperar_enter(evento)
-            self.nomear_raias([evento])
-            dizer(setas(evento, sinal))
-            self.publicados.add(evento.id)
+                self._esperar_enter(evento)
+            self._nomear_raias([evento])
+            dizer(setas(evento, repetido=bool(evento.repete) or evento.id in self.eventos_vistos))
+            self.eventos_vistos.add(evento.id)
             yield evento
 
-    def esperar_enter(self, evento: Evento) -> None:
+    def _resumir(self, eventos: list[Evento]) -> None:
+        """Desenha uma seta só para cada tipo de evento."""
+        self._nomear_raias(eventos)
+        quantos = Counter(evento.tipo for evento in eventos)
+        exemplos = {evento.tipo: evento for evento in eventos}
+        for tipo, evento in exemplos.items():
+            dizer(setas(evento, quantos=quantos[tipo]))
+        self.eventos_vistos.update(evento.id for evento in eventos)
+
+    def _esperar_enter(self, evento: Evento) -> None:
         """Diz o que já está gravado e espera o Enter para publicar."""
         if evento.repete:
-            dito = f"{evento.repete} veio de novo: a resposta é a mesma"
+            aviso = f"{evento.repete} veio de novo: a resposta é a mesma"
         elif evento.tipo == "pedido.criado":  # Pedidos pode ter publicado antes de morrer
-            dito = f"{evento.id} está gravado"
+            aviso = f"{evento.id} está gravado"
         else:
-            dito = f"{evento.id} está gravado, e nada publicado"
-        self.enter.clear()  # um Enter antigo não vale para este passo
-        dizer(f"{self.servico}: {dito}")
+            aviso = f"{evento.id} está gravado, e nada publicado"
+        self.enter.clear()  # um Enter antigo não conta para este passo
+        dizer(f"{self.servico}: {aviso}")
         self.enter.wait()
 
-    def nomear_raias(self, eventos: list[Evento]) -> None:
+    def _nomear_raias(self, eventos: list[Evento]) -> None:
         """Escreve os nomes das raias antes de cada saga nova."""
-        novos = {evento.pedido["id"] for evento in eventos} - self.vistos
-        # Com os quatro no mesmo terminal, uma saga só começa em Pedidos.
-        if novos and (eventos[0].tipo == "pedido.criado" or not DO_LANCADOR):
+        pedidos_novos = {evento.id_do_pedido for evento in eventos} - self.pedidos_vistos
+        # Com os quatro serviços no mesmo terminal, uma saga só começa em Pedidos.
+        if pedidos_novos and (eventos[0].tipo == "pedido.criado" or not DO_LANCADOR):
             dizer(RAIAS.cabecalho(), "forte")
-        self.vistos |= novos
+        self.pedidos_vistos |= pedidos_novos
+
+
+class FilaNoDiagrama:
+    """Uma fila que desenha o que publica. O resto é igual ao da fila que ela embrulha."""
+
+    def __init__(self, fila: FilaDeEventos, diagrama: Diagrama):
+        self.fila = fila
+        self.diagrama = diagrama
+        self.receber = fila.receber
+        self.ack = fila.ack
+
+    def publicar(self, eventos: Iterable[Evento]) -> None:
+        """Desenha e publica cada evento."""
+        self.fila.publicar(self.diagrama.desenhar(list(eventos)))

@@ -1,70 +1,65 @@
 """Onde está o meu pedido? Desenha a saga dele e diz entre quais serviços ela parou.
 
-Ninguém escreve a história de uma saga: ela está nas respostas que os quatro serviços anotaram.
+Nenhum programa guarda a história de uma saga. Este a remonta com as respostas dos quatro serviços.
 """
 
-from comum.banco import ler_todos
-from comum.pedido import Opcoes, existe
-from comum.terminal import comando, dizer
+from comum.banco import Banco, ler_todos
 from comum.invariantes import mostrar_finais
+from comum.opcoes import LinhaDeComando
+from comum.terminal import comando, configurar_terminal, dizer
 from coreografia import EVENTOS, Evento
 from diagrama_saga import RAIAS, setas
 from servico import tabelas
 
+PENDENTES = "SELECT pedido FROM pedidos WHERE estado = 'pendente' ORDER BY rowid"
 
-def seguir(bancos, quem: str, pergunta: str) -> set[str]:
-    """Desenha o que `quem` respondeu e segue para quem ouviu essa resposta, até o fim.
 
-    Diz quem ainda não respondeu e devolve os serviços entre os quais a saga parou.
-    """
-    linha = bancos.execute(
-        f"SELECT evento, corpo FROM {quem}_db.respostas WHERE pergunta = ?", (pergunta,)
-    ).fetchone()
-    resposta = Evento(*linha)
-    dizer(setas(resposta))
-    entre = set()
-    for ouvinte in EVENTOS[resposta.tipo][1]:
-        if bancos.execute(
-            f"SELECT 1 FROM {ouvinte}_db.respostas WHERE pergunta = ?", (resposta.id,)
-        ).fetchone():
-            entre |= seguir(bancos, ouvinte, resposta.id)
+def resposta_de(bancos: Banco, servico: str, pergunta: str) -> Evento | None:
+    """Devolve o que o serviço respondeu à pergunta, ou None se ele ainda não respondeu."""
+    consulta = f"SELECT evento, corpo FROM {servico}_db.respostas WHERE pergunta = ?"
+    linha = bancos.execute(consulta, (pergunta,)).fetchone()
+    return Evento(*linha) if linha else None
+
+
+def seguir(bancos: Banco, evento: Evento) -> set[str]:
+    """Desenha o evento e tudo o que ele causou. Devolve os serviços entre os quais a saga parou."""
+    dizer(setas(evento))
+    publicador, ouvintes = EVENTOS[evento.tipo]
+    suspeitos = set()
+    for ouvinte in ouvintes:
+        resposta = resposta_de(bancos, ouvinte, evento.id)
+        if resposta:
+            suspeitos |= seguir(bancos, resposta)
         else:
-            dizer(
-                f"{resposta.pedido['id']} parou entre {quem.capitalize()} e "
-                f"{ouvinte.capitalize()}, em {resposta.tipo}",
-                "vermelho",
-            )
-            entre |= {quem, ouvinte}
-    return entre
+            onde = f"entre {publicador.capitalize()} e {ouvinte.capitalize()}"
+            dizer(f"{evento.id_do_pedido} parou {onde}, em {evento.tipo}", "vermelho")
+            suspeitos |= {publicador, ouvinte}
+    return suspeitos
 
 
 def main() -> None:
-    opcoes = Opcoes(__doc__)
-    opcoes.add_argument("pedidos", metavar="ID", nargs="*", help="sem ID, todos os que esperam")
-    escolha = opcoes.parse_args()
-    bancos = ler_todos(escolha.dados / "microsservicos", tabelas())
-    ids = escolha.pedidos or [
-        linha[0]
-        for linha in bancos.execute(
-            "SELECT pedido FROM pedidos WHERE estado = 'pendente' ORDER BY rowid"
-        )
-    ]
+    """Mostra o rastro de cada pedido e os comandos que fazem a saga continuar."""
+    configurar_terminal()
+    parser = LinhaDeComando(__doc__)
+    parser.add_argument("ids", metavar="ID", nargs="*", help="sem ID, todos os que esperam")
+    opcoes = parser.parse_args()
+    bancos = ler_todos(opcoes.dados / "microsservicos", tabelas())
+    ids = opcoes.ids or [id for (id,) in bancos.execute(PENDENTES)]
     if not ids:
         dizer("Nenhum pedido está esperando")
-    parados = set()
+    suspeitos = set()
     for id in ids:
-        if existe(bancos, id):
+        criado = resposta_de(bancos, "pedidos", id)
+        if criado:
             dizer(RAIAS.cabecalho(), "forte")
-            parados |= seguir(bancos, "pedidos", id)
+            suspeitos |= seguir(bancos, criado)
     mostrar_finais(bancos, ids)
-    if parados:
-        dizer(
-            "Se todos estão rodando, reinicie Pedidos, que publica de novo os pendentes.\n"
-            "Se algum não está, inicie com:"
-        )
-    for nome in sorted(parados):
+    if suspeitos:
+        dizer("Se todos estão rodando, reinicie Pedidos, que publica de novo os pendentes.")
+        dizer("Se algum não está, inicie com:")
+    for nome in sorted(suspeitos):
         opcao = ["--sem-pedido"] if nome == "pedidos" else []
-        dizer(f"  {comando(f'microsservicos/servico_{nome}.py', *opcao, dados=escolha.dados)}")
+        dizer(f"  {comando(f'microsservicos/servico_{nome}.py', *opcao, dados=opcoes.dados)}")
 
 
 if __name__ == "__main__":

@@ -1,52 +1,66 @@
 """O que todo serviço faz com um evento: quatro passos, sempre nesta ordem.
 
-Um serviço pode morrer em qualquer ponto sem perder nada: o evento sem ack volta à fila. E, se um
-evento se repete, o serviço repete a resposta, e não o trabalho. É um consumidor idempotente. A
-tabela das respostas é a caixa de entrada e a caixa de saída numa só (Richardson, "Microservices
-Patterns", 2018, cap. 3).
+Um serviço pode morrer em qualquer ponto sem perder nada, porque o evento sem ack volta à fila. Se
+um evento se repete, o serviço repete a resposta, e não o trabalho. É um consumidor idempotente. A
+tabela das respostas é a caixa de entrada (inbox) e a caixa de saída (outbox) numa só (Richardson,
+"Microservices Patterns", 2018, cap. 3).
 """
 
-import sqlite3
-from collections.abc import Callable
+from collections.abc import Iterable, Mapping
 from importlib import import_module
+from typing import Protocol
 
-from comum.banco import transacao
-from coreografia import SERVICOS, Evento, conferir_resposta, novo_evento
+from comum.banco import Banco, transacao
+from coreografia import SERVICOS, Evento, Tratador, novo_evento
+from validacao import conferir_resposta
 
-TABELAS = """
+RESPOSTAS = """
 CREATE TABLE IF NOT EXISTS respostas (  -- pergunta: o evento que chegou, ou o id de um pedido novo
     pergunta TEXT PRIMARY KEY, evento TEXT NOT NULL, corpo TEXT NOT NULL);
 """
 LOTE = 200  # quantos eventos, no máximo, um serviço trata de uma vez
 
 
-class Servico:
-    """Um serviço da coreografia.
+class FilaDeEventos(Protocol):
+    """O que um serviço precisa de uma fila. A do RabbitMQ está em fila.py."""
 
-    nome: um dos de SERVICOS. ouve: {evento: função}, como em servico_estoque.py. A função recebe o
-    banco e o pedido e devolve a resposta: um evento e o pedido.
+    def receber(self) -> list[Evento]:
+        """Devolve os eventos que já chegaram, até um LOTE."""
+
+    def publicar(self, eventos: Iterable[Evento]) -> None:
+        """Põe cada evento nas filas de quem o ouve."""
+
+    def ack(self, eventos: list[Evento]) -> None:
+        """Deixa a fila esquecer estes eventos e todos os que ela entregou antes deles."""
+
+
+class Servico:
+    """Um serviço da coreografia, com o banco dele.
+
+    nome: um dos de SERVICOS. ouve: {tipo do evento: função}, como o OUVE de servico_estoque.py.
     """
 
-    def __init__(self, nome: str, ouve: dict[str, Callable], banco: sqlite3.Connection):
-        self.nome, self.ouve, self.banco = nome, ouve, banco
+    def __init__(self, nome: str, ouve: Mapping[str, Tratador], banco: Banco):
+        self.nome = nome
+        self.ouve = ouve
+        self.banco = banco
 
-    def processar_lote(self, fila) -> None:
-        """O caminho de um lote de eventos, quase sempre de um só. Quem chama é programa.py."""
+    def processar_lote(self, fila: FilaDeEventos) -> None:
+        """Trata os eventos que chegaram à fila. Há pelo menos um, e quase sempre só um."""
 
-        # 1. Receber: a fila guarda cada evento até o ack.
+        # 1. Receber. A fila guarda cada evento até o ack.
         eventos = fila.receber()
 
-        # 2. Responder: o trabalho e as respostas do lote inteiro são
+        # 2. Responder. O trabalho e as respostas do lote inteiro são
         # gravados juntos. Se o programa morre antes, nada é gravado.
         with transacao(self.banco):
             respostas = [self.responder(evento) for evento in eventos]
 
-        # 3. Publicar as respostas, que não mudam mais. A de um evento
-        # repetido também: talvez este serviço tenha morrido aqui, antes
-        # de publicar.
+        # 3. Publicar as respostas, até as de eventos repetidos, porque
+        # este serviço pode ter morrido aqui, antes de publicar.
         fila.publicar(respostas)
 
-        # 4. Ack: só agora a fila pode esquecer os eventos.
+        # 4. Ack. Só agora a fila pode esquecer os eventos.
         fila.ack(eventos)
 
     def responder(self, evento: Evento) -> Evento:
@@ -59,26 +73,30 @@ class Servico:
         return resposta
 
     def agir(self, evento: Evento) -> Evento:
-        """Chama a função de OUVE que trata este evento. O que ela devolve é a resposta."""
-        funcao = self.ouve[evento.tipo]
-        resposta = funcao(self.banco, evento.pedido)
-        conferir_resposta(self.nome, evento.tipo, resposta)
+        """Chama a função que trata este evento e devolve a resposta dela, como um evento.
+
+        Levanta ValueError se a tabela EVENTOS não permite essa resposta.
+        """
+        tratar = self.ouve[evento.tipo]
+        resposta = tratar(self.banco, evento.pedido)
+        conferir_resposta(self.nome, evento, resposta)
         return novo_evento(*resposta)
 
     def anotada(self, pergunta: str) -> Evento | None:
-        """A resposta que já está na tabela, ou None."""
-        linha = self.banco.execute(
-            "SELECT evento, corpo FROM respostas WHERE pergunta = ?", (pergunta,)
-        ).fetchone()
-        return Evento(*linha, repete=pergunta) if linha else None
+        """Devolve a resposta que `anotar` gravou para esta pergunta, ou None."""
+        consulta = "SELECT evento, corpo FROM respostas WHERE pergunta = ?"
+        linha = self.banco.execute(consulta, (pergunta,)).fetchone()
+        if linha is None:
+            return None
+        id, corpo = linha
+        return Evento(id, corpo, repete=pergunta)
 
     def anotar(self, pergunta: str, resposta: Evento) -> None:
         """Grava uma resposta. pergunta: o id do evento que chegou, ou o de um pedido novo."""
-        self.banco.execute(
-            "INSERT INTO respostas VALUES (?, ?, ?)", (pergunta, resposta.id, resposta.corpo)
-        )
+        linha = (pergunta, resposta.id, resposta.corpo)
+        self.banco.execute("INSERT INTO respostas VALUES (?, ?, ?)", linha)
 
 
 def tabelas() -> dict[str, str]:
-    """{serviço: o SQL das tabelas dele}, como `ler_todos`, de comum/banco.py, espera."""
-    return {nome: import_module(f"servico_{nome}").TABELAS + TABELAS for nome in SERVICOS}
+    """Devolve {serviço: o SQL das tabelas dele}, para quem lê os bancos de todos."""
+    return {nome: import_module(f"servico_{nome}").TABELAS + RESPOSTAS for nome in SERVICOS}

@@ -6,6 +6,10 @@ Publica:  envio.despachado ou envio.recusado
 Leia lado a lado com monolito/envio.py.
 """
 
+from comum.banco import Banco
+from comum.pedido import Pedido
+from coreografia import Resposta
+
 TABELAS = """
 CREATE TABLE IF NOT EXISTS envios (
     pedido TEXT PRIMARY KEY, cep TEXT NOT NULL, situacao TEXT NOT NULL);
@@ -13,8 +17,8 @@ CREATE TABLE IF NOT EXISTS envios (
 SEM_ENTREGA = "69"  # a transportadora simulada não entrega em CEPs que começam assim
 
 
-def despachar(banco, pedido):
-    """Despacha, se a transportadora entrega no CEP."""
+def despachar(banco: Banco, pedido: Pedido) -> Resposta:
+    """Despacha o pacote. Recusa se a transportadora não entrega no CEP."""
     if pedido["cep"].startswith(SEM_ENTREGA):
         return "envio.recusado", {**pedido, "motivo": "CEP fora da área de entrega"}
     banco.execute("INSERT INTO envios VALUES (:id, :cep, 'despachado')", pedido)
@@ -22,13 +26,12 @@ def despachar(banco, pedido):
 
 
 # EVENTOS, de coreografia.py, diz a quem cada evento chega. OUVE diz o que este serviço faz com ele.
-# Quem chama estas funções é `agir`, de servico.py, uma vez para cada evento.
 OUVE = {
     "pagamento.aprovado": despachar,
 }
 
 
 if __name__ == "__main__":
-    from consumidor import servir
+    from consumidor import servir  # só daqui em diante o pika faz falta
 
     servir("envio", TABELAS, OUVE, __doc__)

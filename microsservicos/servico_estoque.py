@@ -7,6 +7,10 @@ Publica:  estoque.reservado ou estoque.recusado; estoque.liberado
 Leia lado a lado com monolito/estoque.py.
 """
 
+from comum.banco import Banco
+from comum.pedido import Pedido
+from coreografia import Resposta
+
 TABELAS = """
 CREATE TABLE IF NOT EXISTS produtos (
     produto TEXT PRIMARY KEY, inicial INTEGER NOT NULL,
@@ -19,12 +23,11 @@ INSERT OR IGNORE INTO produtos VALUES
 """
 
 
-def reservar(banco, pedido):
-    """Tira da prateleira todos os itens ou nenhum."""
+def reservar(banco: Banco, pedido: Pedido) -> Resposta:
+    """Tira todos os itens da prateleira. Se falta algum, recusa e não tira nenhum."""
     for item in pedido["itens"]:
-        produto = banco.execute(
-            "SELECT quantidade FROM produtos WHERE produto = :produto", item
-        ).fetchone()
+        consulta = "SELECT quantidade FROM produtos WHERE produto = :produto"
+        produto = banco.execute(consulta, item).fetchone()
         if not produto:
             return "estoque.recusado", {**pedido, "motivo": "produto desconhecido"}
         if produto[0] < item["quantidade"]:
@@ -41,8 +44,8 @@ def reservar(banco, pedido):
     return "estoque.reservado", pedido
 
 
-def liberar(banco, pedido):
-    """Soma as unidades ao que há agora, porque outro pedido pode ter mexido na prateleira."""
+def liberar(banco: Banco, pedido: Pedido) -> Resposta:
+    """Compensa `reservar`. Soma ao que há agora, porque outro pedido pode ter levado mais."""
     for item in pedido["itens"]:
         banco.execute(
             "UPDATE produtos SET quantidade = quantidade + :quantidade WHERE produto = :produto",
@@ -53,7 +56,6 @@ def liberar(banco, pedido):
 
 
 # EVENTOS, de coreografia.py, diz a quem cada evento chega. OUVE diz o que este serviço faz com ele.
-# Quem chama estas funções é `agir`, de servico.py, uma vez para cada evento.
 OUVE = {
     "pedido.criado": reservar,
     "pagamento.recusado": liberar,
@@ -62,6 +64,6 @@ OUVE = {
 
 
 if __name__ == "__main__":
-    from consumidor import servir
+    from consumidor import servir  # só daqui em diante o pika faz falta
 
     servir("estoque", TABELAS, OUVE, __doc__)

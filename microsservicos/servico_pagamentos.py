@@ -7,6 +7,10 @@ Publica:  pagamento.aprovado ou pagamento.recusado; pagamento.estornado
 Leia lado a lado com monolito/pagamentos.py.
 """
 
+from comum.banco import Banco
+from comum.pedido import Pedido
+from coreografia import Resposta
+
 TABELAS = """
 CREATE TABLE IF NOT EXISTS clientes (
     cliente TEXT PRIMARY KEY, inicial INTEGER NOT NULL,
@@ -18,11 +22,10 @@ INSERT OR IGNORE INTO clientes VALUES
 """
 
 
-def cobrar(banco, pedido):
-    """Tira o total do saldo."""
-    cliente = banco.execute(
-        "SELECT saldo FROM clientes WHERE cliente = :cliente", pedido
-    ).fetchone()
+def cobrar(banco: Banco, pedido: Pedido) -> Resposta:
+    """Tira do saldo o total, em centavos. Recusa se o cliente não existe ou não tem saldo."""
+    consulta = "SELECT saldo FROM clientes WHERE cliente = :cliente"
+    cliente = banco.execute(consulta, pedido).fetchone()
     if not cliente:
         return "pagamento.recusado", {**pedido, "motivo": "cliente desconhecido"}
     if cliente[0] < pedido["total"]:
@@ -32,15 +35,14 @@ def cobrar(banco, pedido):
     return "pagamento.aprovado", pedido
 
 
-def estornar(banco, pedido):
-    """Soma o que foi cobrado ao saldo de agora."""
+def estornar(banco: Banco, pedido: Pedido) -> Resposta:
+    """Compensa `cobrar`. Soma o total ao saldo de agora e apaga a cobrança."""
     banco.execute("UPDATE clientes SET saldo = saldo + :total WHERE cliente = :cliente", pedido)
     banco.execute("DELETE FROM cobrancas WHERE pedido = :id", pedido)
     return "pagamento.estornado", pedido
 
 
 # EVENTOS, de coreografia.py, diz a quem cada evento chega. OUVE diz o que este serviço faz com ele.
-# Quem chama estas funções é `agir`, de servico.py, uma vez para cada evento.
 OUVE = {
     "estoque.reservado": cobrar,
     "envio.recusado": estornar,
@@ -48,6 +50,6 @@ OUVE = {
 
 
 if __name__ == "__main__":
-    from consumidor import servir
+    from consumidor import servir  # só daqui em diante o pika faz falta
 
     servir("pagamentos", TABELAS, OUVE, __doc__)

@@ -7,9 +7,13 @@ Publica:  pedido.criado; pedido.concluido ou pedido.cancelado
 Envia um pedido e continua ouvindo. Leia lado a lado com monolito/pedidos.py.
 """
 
-from comum.banco import transacao
-from comum.pedido import Opcoes, com_id, dizer_repetidos, existe, pedidos_escolhidos
-from coreografia import Evento, novo_evento
+from comum.banco import Banco, transacao
+from comum.opcoes import LinhaDeComando, ler_pedidos
+from comum.pedido import Compra, Pedido, PedidoNovo, dizer_repetidos, escolher_id, existe
+from comum.terminal import configurar_terminal
+from coreografia import Evento, Resposta, novo_evento
+from servico import FilaDeEventos, Servico
+from validacao import conferir_total_e_motivo
 
 TABELAS = """
 CREATE TABLE IF NOT EXISTS pedidos (
@@ -20,22 +24,24 @@ CREATE TABLE IF NOT EXISTS pedidos (
 PRECOS = {"livro": 5000, "caneca": 2500, "teclado": 20000, "notebook": 450000}  # centavos
 
 
-def criar(banco, pedido):
+def criar(banco: Banco, id: str, compra: Compra) -> Resposta:
     """Calcula o total em centavos (um produto desconhecido custa 0) e grava o pedido, pendente."""
     total = 0
-    for item in pedido["itens"]:
+    for item in compra["itens"]:
         total += PRECOS.get(item["produto"], 0) * item["quantidade"]
-    pedido = {**pedido, "total": total, "motivo": None}
+    pedido: Pedido = {"id": id, **compra, "total": total, "motivo": None}
     banco.execute("INSERT INTO pedidos VALUES (:id, :cliente, :total, 'pendente', NULL)", pedido)
     return "pedido.criado", pedido
 
 
-def concluir(banco, pedido):
+def concluir(banco: Banco, pedido: Pedido) -> Resposta:
+    """Marca o pedido como concluído. A saga termina aqui."""
     banco.execute("UPDATE pedidos SET estado = 'concluido' WHERE pedido = :id", pedido)
     return "pedido.concluido", pedido
 
 
-def cancelar(banco, pedido):
+def cancelar(banco: Banco, pedido: Pedido) -> Resposta:
+    """Marca o pedido como cancelado e guarda o motivo. Os outros serviços já compensaram."""
     banco.execute(
         "UPDATE pedidos SET estado = 'cancelado', motivo = :motivo WHERE pedido = :id", pedido
     )
@@ -43,8 +49,6 @@ def cancelar(banco, pedido):
 
 
 # EVENTOS, de coreografia.py, diz a quem cada evento chega. OUVE diz o que este serviço faz com ele.
-# Quem chama estas funções é `agir`, de servico.py, uma vez para cada evento. (Um pedido
-# novo não é um evento: quem chama `criar` é `registrar`.)
 OUVE = {
     "envio.despachado": concluir,
     "estoque.recusado": cancelar,
@@ -52,51 +56,56 @@ OUVE = {
 }
 
 
-def registrar(servico, chegados):
-    """Todo pedido entra por aqui: é gravado com o seu pedido.criado, que `abrir_sagas` publica."""
+def registrar(servico: Servico, pedidos_novos: list[PedidoNovo]) -> None:
+    """Grava cada pedido junto com o seu pedido.criado, que `abrir_sagas` publica depois.
+
+    Todo pedido entra na loja por aqui. Um id que já existe não muda nada.
+    """
     repetidos = []
     with transacao(servico.banco):
-        for chegado in chegados:
-            pedido = com_id(servico.banco, chegado)
-            if existe(servico.banco, pedido["id"]):
-                repetidos.append(pedido["id"])
+        for pedido_novo in pedidos_novos:
+            id = escolher_id(servico.banco, pedido_novo)
+            if existe(servico.banco, id):
+                repetidos.append(id)
             else:
-                criado = novo_evento(*criar(servico.banco, pedido))
-                servico.anotar(pedido["id"], criado)  # a resposta a um pedido novo
+                tipo, pedido = criar(servico.banco, id, pedido_novo)
+                conferir_total_e_motivo(pedido)
+                servico.anotar(id, novo_evento(tipo, pedido))
     dizer_repetidos(repetidos)
 
 
-def abrir_sagas(servico, fila, abertas):
-    """A cada conexão nova, publica outra vez o pedido.criado de todo pedido pendente.
+def abrir_sagas(servico: Servico, fila: FilaDeEventos, ultimo_aberto: int) -> int:
+    """Publica o pedido.criado dos pedidos pendentes que foram gravados depois de `ultimo_aberto`.
 
-    É assim que a saga se recupera: o RabbitMQ pode ter perdido algum, e quem já fez a sua parte dá
-    a mesma resposta. Depois, publica só os pedidos novos, que outro programa gravou. Quem chama
-    esta função é programa.py, antes de cada lote. abertas: o número do último pedido que ela
-    publicou, ou 0 numa conexão nova. Devolve esse número atualizado.
+    Roda antes de cada lote. Recebe e devolve o rowid (o número na tabela) do último pedido que
+    publicou. Numa conexão nova, recebe 0 e publica outra vez todos os pendentes. É assim que a saga
+    recupera o que o RabbitMQ perdeu, porque quem já fez a sua parte repete a resposta.
     """
-    esperam = servico.banco.execute(
-        """
-        SELECT pedidos.rowid, evento, corpo  -- rowid: o número da linha
-          FROM pedidos JOIN respostas ON pergunta = pedido
-         WHERE pedidos.rowid > ? AND estado = 'pendente' ORDER BY pedidos.rowid""",
-        (abertas,),
-    ).fetchall()
-    fila.publicar([Evento(id, corpo) for _, id, corpo in esperam])
-    return esperam[-1][0] if esperam else abertas
+    consulta = """
+        SELECT pedidos.rowid, evento, corpo FROM pedidos JOIN respostas ON pergunta = pedido
+         WHERE pedidos.rowid > ? AND estado = 'pendente' ORDER BY pedidos.rowid"""
+    eventos = []
+    for rowid, id, corpo in servico.banco.execute(consulta, (ultimo_aberto,)):
+        eventos.append(Evento(id, corpo))
+        ultimo_aberto = rowid
+    fila.publicar(eventos)
+    return ultimo_aberto
 
 
-def main():
-    from consumidor import abrir_servico, viver
+def main() -> None:
+    """Grava os pedidos da linha de comando e, sem --so-enviar, fica ouvindo a fila."""
+    configurar_terminal()
+    from consumidor import abrir_servico, consumir  # só daqui em diante o pika faz falta
 
-    opcoes = Opcoes(__doc__, com_pedidos=True, com_passo=True)
-    opcoes.add_argument("--sem-pedido", action="store_true", help="só ouve")
-    opcoes.add_argument("--so-enviar", action="store_true", help="só grava o pedido e termina")
-    escolha = opcoes.parse_args()
-    chegados = [] if escolha.sem_pedido else pedidos_escolhidos(escolha)
-    servico = abrir_servico("pedidos", TABELAS, OUVE, escolha)
-    registrar(servico, chegados)
-    if not escolha.so_enviar:
-        viver(servico, escolha, abrir_sagas)
+    parser = LinhaDeComando(__doc__, com_pedidos=True, com_passo=True)
+    parser.chave("--sem-pedido", "só ouve")
+    parser.chave("--so-enviar", "só grava o pedido e termina")
+    opcoes = parser.parse_args()
+    pedidos_novos = [] if opcoes.sem_pedido else ler_pedidos(opcoes)
+    servico = abrir_servico("pedidos", TABELAS, OUVE, opcoes)
+    registrar(servico, pedidos_novos)
+    if not opcoes.so_enviar:
+        consumir(servico, opcoes, abrir_sagas)
 
 
 if __name__ == "__main__":

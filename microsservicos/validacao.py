@@ -1,0 +1,71 @@
+"""Confere se um evento, uma resposta ou um serviço estão de acordo com a tabela da coreografia."""
+
+import json
+from collections.abc import Collection, Mapping
+from functools import cache
+
+from comum.pedido import conferir_pedido
+from comum.terminal import sair_com_erro
+from coreografia import EVENTOS, SERVICOS, Evento
+
+
+def conferir_evento(servico: str, evento: Evento) -> None:
+    """Se o serviço não tem como entender o evento, levanta uma exceção que explica por quê."""
+    if evento.tipo not in EVENTOS or servico not in EVENTOS[evento.tipo].ouvintes:
+        raise ValueError(f"{servico} não ouve isto")
+    campos = dict(evento.pedido)
+    conferir_total_e_motivo(campos)
+    del campos["total"], campos["motivo"]
+    conferir_pedido(campos)
+    if evento.id_do_pedido != campos["id"]:
+        raise ValueError(f"o pedido é outro: {campos['id']}")
+
+
+def conferir_total_e_motivo(pedido: Mapping[str, object]) -> None:
+    """Levanta ValueError se um dos dois campos que a loja acrescenta ao pedido não serve."""
+    total, motivo = pedido["total"], pedido["motivo"]
+    if type(total) is not int or not 0 <= total < 10**15:
+        raise ValueError(f"total: use um número inteiro de centavos, não {total!r}")
+    if motivo is not None and not (isinstance(motivo, str) and motivo.isprintable()):
+        raise ValueError(f"motivo: use um texto ou None, não {motivo!r}")
+
+
+def conferir_resposta(servico: str, evento: Evento, resposta: object) -> None:
+    """Levanta ValueError se uma função do serviço não pode dar esta resposta a este evento."""
+    possiveis = _respostas_possiveis(servico, evento.tipo)
+    if not isinstance(resposta, tuple) or resposta[0] not in possiveis:
+        raise ValueError(
+            f"a resposta a {evento.tipo} foi {resposta!r:.60}. Devolva: return EVENTO, pedido. "
+            f"O evento precisa ser de {servico} e estar abaixo de {evento.tipo} na tabela EVENTOS: "
+            + ", ".join([*possiveis, "ou um novo"])
+        )
+    _, pedido = resposta
+    conferir_total_e_motivo(pedido)
+    como_chegou = json.loads(evento.corpo)  # a função pode ter mexido em `evento.pedido`
+    if pedido != {**como_chegou, "motivo": pedido["motivo"]}:
+        raise ValueError(f"a resposta a {evento.tipo} mudou o pedido, e só o motivo pode mudar")
+
+
+@cache
+def _respostas_possiveis(servico: str, pergunta: str) -> list[str]:
+    """Só servem as que estão abaixo da pergunta. Com as outras, a saga andaria em círculos."""
+    tipos = list(EVENTOS)
+    abaixo = tipos[tipos.index(pergunta) + 1 :]
+    return [tipo for tipo in abaixo if EVENTOS[tipo].publicador == servico]
+
+
+def conferir_servico(nome: str, ouve: Collection[str]) -> None:
+    """Se o OUVE do serviço e a tabela discordam, diz o que falta ou sobra e encerra o programa."""
+    tabela = "a tabela EVENTOS, em microsservicos/coreografia.py,"
+    arquivo = f"servico_{nome}.py"
+    if nome not in SERVICOS:
+        sair_com_erro(f"{tabela} não tem nenhum evento publicado por {nome} ({arquivo})")
+    for tipo, rota in EVENTOS.items():
+        for ouvinte in rota.ouvintes:
+            if ouvinte not in SERVICOS:
+                sair_com_erro(f"{tabela} entrega {tipo} a {ouvinte}, que não publica nenhum evento")
+        if nome in rota.ouvintes and tipo not in ouve:
+            sair_com_erro(f"falta {tipo} no OUVE de {arquivo}: {tabela} o entrega a {nome}")
+    for tipo in ouve:
+        if tipo not in EVENTOS or nome not in EVENTOS[tipo].ouvintes:
+            sair_com_erro(f"sobra {tipo} no OUVE de {arquivo}: {tabela} não o entrega a {nome}")
