@@ -1,17 +1,22 @@
 """Por que duas fases, e por que um log? São cinco degraus até `conduzir`, que é o sexto.
 
-A morte que estraga um degrau mostra o que falta, e o degrau seguinte conserta. O quinto, de
-propósito, estraga o quarto. Leia as funções, mude uma e rode de novo. Só os degraus usam isto:
+O que dá errado num degrau mostra o que falta, e o degrau seguinte conserta. O quinto quebra o
+quarto de propósito. Leia as funções, mude uma e rode de novo. Só os degraus usam isto:
 
     participante.fazer(pedido)     confere e já age, sem prometer nada
     participante.paciencia = 30    quantos segundos ele espera pela decisão antes de desistir
 """
 
 import caminhos  # noqa: F401
-import coordenador
 from comum.banco import transacao
-from degraus import ANA, CARLA, Codigo, Degrau, que_linha, subir
-from verificador.modelo_2pc import EnsaioDa2PC
+from coordenador import conduzir, recuperar
+from degraus import Degrau, apresentar, morre_depois_de
+from modelos_dos_degraus import Degrau2PC
+from sexto_degrau import SextoDegrau
+from verificador.casos import SEM_ENTREGA
+from verificador.historia import Acao, Violacao
+from verificador.modelo_2pc import Modelo2PC
+from verificador.mutacao import Fonte
 
 
 def um_commit(pedido, participantes, banco):
@@ -52,48 +57,46 @@ def cansar_de_esperar(pedido, participantes, log):
 
 DEGRAUS = [
     Degrau(
-        um_commit,
-        "os quatro donos num banco só, com um COMMIT",
-        EnsaioDa2PC(ANA, um_commit, um_banco=True),
-        mostra="morre",
-        licao="Antes do COMMIT nada vale; depois, vale tudo. Se der, use um banco só.",
+        "os quatro participantes num banco só, com um COMMIT",
+        Degrau2PC(um_commit, um_banco=True),
+        violacao=None,
+        licao="O COMMIT grava tudo ou não grava nada. Se der, use um banco só.",
+        preferir=morre_depois_de(Acao.OBEDECE),
     ),
     Degrau(
-        quatro_commits,
-        "cada dono tem o seu banco e o seu COMMIT",
-        EnsaioDa2PC(CARLA, quatro_commits),
+        "cada participante tem o seu banco e o seu COMMIT",
+        Degrau2PC(quatro_commits, SEM_ENTREGA),
+        violacao=Violacao.INVARIANTE,
+        licao="Carla pagou por nada, porque cada COMMIT gravou sem esperar os outros.",
         pergunta="Carla pede 1 caneca, e Envio não atende o CEP dela. Quanto ela paga?",
-        licao="Carla pagou por nada: cada COMMIT valeu sozinho.",
     ),
     Degrau(
-        prometer_e_cumprir,
         "primeiro todos prometem, e só depois alguém age",
-        EnsaioDa2PC(ANA, prometer_e_cumprir),
-        licao="Falta gravar a decisão: quem volta não sabe qual foi e aborta.",
+        Degrau2PC(prometer_e_cumprir),
+        violacao=Violacao.INVARIANTE,
+        licao="Falta gravar a decisão. Quem volta não sabe qual foi e aborta.",
     ),
     Degrau(
-        decidir_no_log,
         "a decisão é gravada antes de alguém agir",
-        EnsaioDa2PC(ANA, decidir_no_log),
-        mostra="CONFIRMAR, .*\n.*morre",
-        licao="O log responde por quem morreu. Até alguém ler, tudo fica travado.",
+        Degrau2PC(decidir_no_log),
+        violacao=None,
+        licao="O log guarda a decisão. Até o coordenador voltar, tudo fica travado.",
+        preferir=morre_depois_de(Acao.DECIDE),
     ),
     Degrau(
-        cansar_de_esperar,
         "e se Envio cansar de esperar e desistir?",
-        EnsaioDa2PC(ANA, cansar_de_esperar),
+        Degrau2PC(cansar_de_esperar),
+        violacao=Violacao.INVARIANTE,
         licao="Quem prometeu não pode desistir, por mais que o coordenador demore.",
     ),
 ]
 
 
 def sexto() -> None:
-    que_linha(
-        "conduzir e recuperar, de coordenador.py",
-        Codigo(coordenador.conduzir, coordenador.recuperar),
-        EnsaioDa2PC,
-    )
+    """Mostra o degrau 6, que é o código da loja."""
+    degrau = SextoDegrau(Fonte(conduzir, recuperar), Modelo2PC)
+    degrau.apresentar("conduzir e recuperar, de coordenador.py")
 
 
 if __name__ == "__main__":
-    subir(__doc__, DEGRAUS, sexto)
+    apresentar(__doc__, DEGRAUS, sexto)

@@ -3,21 +3,20 @@
 Cada degrau conserta o anterior, e a morte que ele sofre mostra o que ainda falta. Leia as funções,
 mude uma e rode de novo. `servico.agir` faz o que o evento pede (reserva, cobra, despacha...) e
 devolve a resposta. `servico.responder` também anota a resposta e, se o evento se repete, só a lê de
-novo. Os dois estão em servico.py. Os degraus de 2 a 4 têm uma diferença: nas tabelas deles, uma
-segunda linha do mesmo pedido toma o lugar da primeira, em vez de ser recusada.
+novo. Os dois estão em servico.py. Nas tabelas dos degraus de 2 a 4, um segundo registro do mesmo
+pedido toma o lugar do primeiro, em vez de ser recusado.
 """
 
 import caminhos  # noqa: F401
 from comum.banco import transacao
-from degraus import ANA, Codigo, Degrau, que_linha, subir
-from verificador.modelo_saga import EnsaioDaSaga
+from degraus import Degrau, apresentar, morre_depois_de
+from modelos_dos_degraus import CodigoDoDegrau, DegrauDaSaga, DegrauSemFilas, DegrauSemProtecoes
 from servico import Servico
-
-NOTEBOOKS = [{"produto": "notebook", "quantidade": 2}]  # todos os que há
-CARLA_E_ANA = [
-    {**ANA, "cliente": "carla", "itens": NOTEBOOKS},  # ela não tem como pagar
-    {**ANA, "id": "p-2", "itens": NOTEBOOKS},
-]
+from sexto_degrau import SextoDegrau
+from verificador.casos import ULTIMOS_NOTEBOOKS
+from verificador.historia import Acao, Historia, Violacao
+from verificador.modelo_saga import Estado, ModeloSaga
+from verificador.mutacao import Fonte
 
 
 def mandar_em_cada_um(criado, pedidos, estoque, pagamentos, envio):
@@ -63,52 +62,63 @@ def sempre_a_mesma_resposta(servico, fila):
     fila.ack(eventos)  # a fila esquece os eventos
 
 
+def ana_fica_sem(historia: Historia[Estado]) -> bool:
+    """Diz se Estoque recusou o segundo pedido, que é o da Ana."""
+    return ("p-2", "estoque.recusado") in [
+        (passo.pedido, passo.objeto) for passo in historia.passos
+    ]
+
+
 DEGRAUS = [
     Degrau(
-        mandar_em_cada_um,
         "Pedidos manda em todos e desfaz se Envio recusar",
-        EnsaioDaSaga([ANA], quem_manda=mandar_em_cada_um),
-        mostra="reservar",
+        DegrauSemFilas(mandar_em_cada_um),
+        violacao=Violacao.ESPERA,
         licao="Ninguém mais sabe o que falta fazer ou desfazer. Quem vai lembrar?",
+        preferir=morre_depois_de(Acao.OBEDECE),
     ),
     Degrau(
-        ack_e_trabalho,
         "cada serviço faz isto, e a fila lembra o que falta",
-        EnsaioDaSaga([ANA], ack_e_trabalho, simples=True),
-        licao="Depois do ack, a fila esquece o evento: o ack precisa vir no fim.",
+        DegrauSemProtecoes(ack_e_trabalho),
+        violacao=Violacao.ESPERA,
+        licao="Depois do ack, a fila esquece o evento. Então o ack deve vir no fim.",
     ),
     Degrau(
-        trabalho_e_ack,
         "o ack vem no fim",
-        EnsaioDaSaga([ANA], trabalho_e_ack, simples=True),
-        licao="Sem ack, a fila entrega de novo: o serviço precisa saber o que já fez.",
+        DegrauSemProtecoes(trabalho_e_ack),
+        violacao=Violacao.INVARIANTE,
+        licao="Sem ack, a fila entrega de novo. O serviço precisa saber o que já fez.",
+        preferir=morre_depois_de(Acao.AGE),
     ),
     Degrau(
-        uma_vez_so,
         "o serviço anota o que fez e não faz de novo",
-        EnsaioDaSaga([ANA], uma_vez_so, simples=True),
+        DegrauSemProtecoes(uma_vez_so),
+        violacao=Violacao.ESPERA,
         licao="Quem morreu antes de publicar ficou devendo a resposta.",
     ),
     Degrau(
-        sempre_a_mesma_resposta,
         "o evento repetido tem a mesma resposta",
-        EnsaioDaSaga([ANA], sempre_a_mesma_resposta),
+        DegrauDaSaga(sempre_a_mesma_resposta),
+        violacao=None,
+        licao="Sagas não têm isolamento. Ana perdeu para uma reserva logo desfeita.",
         pergunta="Carla pede os 2 notebooks, e Ana também. Só Ana tem saldo. Quem leva?",
-        exemplo=EnsaioDaSaga(CARLA_E_ANA, com_falhas=False),
-        mostra="p-2 .*estoque insuficiente",
-        licao="Sagas não têm isolamento: Ana perdeu para uma reserva logo desfeita.",
+        preferir=ana_fica_sem,
+        exemplo=ModeloSaga(
+            CodigoDoDegrau(sempre_a_mesma_resposta), ULTIMOS_NOTEBOOKS, max_falhas=0
+        ),
     ),
 ]
 
 
 def sexto() -> None:
-    que_linha(
+    """Mostra o degrau 6, que é o código da loja."""
+    degrau = SextoDegrau(Fonte(Servico.processar_lote, Servico.responder), ModeloSaga)
+    degrau.apresentar(
         "processar_lote e responder, de servico.py",
-        Codigo(Servico.processar_lote, Servico.responder),
-        lambda pedido, *funcoes: EnsaioDaSaga([pedido], *funcoes),
-        nota="Aqui as tabelas são as da loja: recusam uma segunda linha do mesmo pedido.",
+        nota="Esta é a loja de verdade. As tabelas recusam o mesmo registro duas vezes, e\n"
+        "Pedidos, quando é reiniciado, publica de novo os pedidos que esperam.",
     )
 
 
 if __name__ == "__main__":
-    subir(__doc__, DEGRAUS, sexto)
+    apresentar(__doc__, DEGRAUS, sexto)

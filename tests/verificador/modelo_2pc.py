@@ -1,173 +1,203 @@
-"""O que é um estado da 2PC e o que pode acontecer depois dele.
+"""Os estados e as transições da 2PC.
 
-O coordenador conduz um pedido e pode morrer antes de cada gravação. Quando volta, ele recupera e
-pode morrer de novo. Se a energia também cair, o que não foi forçado ao disco pode sumir. A busca
-está em comum/ensaio.py.
+Uma transição é uma execução de monolito/app.py: o coordenador recupera e conduz os pedidos que
+faltam. Ele pode morrer antes de cada gravação, e a energia pode cair junto. Depois de uma morte,
+alguém pode usar --sem-recuperar, e assim dois pedidos ficam em dúvida no mesmo participante.
 """
 
-from argparse import Namespace
-from collections.abc import Callable
-from inspect import signature
+from collections.abc import Iterator
+from functools import partial
 from itertools import product
 from typing import NamedTuple
 
-import coordenador
-from app import DONOS, TABELAS
-from verificador.busca import Ensaio, Historia, Passo, abrir
-from diagrama_2pc import LogNoPalco, Palco, ParticipanteNoPalco
-from participante import Recusa
-from pedidos import com_total
+from app import PARTICIPANTES, TABELAS
+from comum.banco import Banco
+from comum.pedido import Pedido
+from coordenador import Log
+from participante import Participante, Recusa
+from verificador.banco_em_memoria import BancoEmMemoria, Copia, copia_inicial
+from verificador.casos import Caso
+from verificador.historia import Acao, Falha, Transicao
+from verificador.modelo import Modelo
+from verificador.programa import Programa
 
 
 class Estado(NamedTuple):
-    fase: str  # "chega" o pedido, o coordenador "volta", ou tudo "acabou"
-    bancos: tuple[str, ...]  # o que há em cada um
-    discos: tuple[str, ...]  # o que disso resiste a uma queda de energia
-    log: tuple[str, ...]
-    cansados: tuple[str, ...]  # quem não espera pelo coordenador
+    """A loja entre duas execuções."""
+
+    bancos: tuple[Copia, ...]
+    discos: tuple[Copia, ...]  # o que sobraria de cada banco numa queda de energia
+    log: tuple[str, ...] = ()
+    iniciados: int = 0  # quantos pedidos já chegaram a `conduzir`
+    atendidos: frozenset[str] = frozenset()  # os que foram até o fim sem nada no caminho
+    acabou: bool = False  # se a última execução recuperou e terminou sem morrer
 
 
-class ParticipanteNoEnsaio(ParticipanteNoPalco):
-    """Um participante, com o que só os degraus usam."""
+class Modelo2PC(Modelo[Estado]):
+    """A loja do monolito. O código em teste é `conduzir` e `recuperar`."""
 
-    paciencia = 0  # por quantos segundos espera pela decisão; 0 é para sempre
+    arquitetura = "2PC"
 
-    def fazer(self, pedido: dict) -> None:
-        """Confere e já age."""
-        try:
-            self.negocio.prometer(self.banco, pedido)
-        except Recusa as recusa:
-            self.palco.mostrar(pedido["id"], self.nome, "coordenador", f"NÃO: {recusa}")
-            raise
-        self.negocio.cumprir(self.banco, pedido)
-        self.palco.mostrar(pedido["id"], "coordenador", self.nome, "fazer")
+    def inicio(self) -> Estado:
+        """Devolve os quatro bancos com os dados iniciais, e o log vazio."""
+        bancos = tuple(copia_inicial(sql) for sql in TABELAS.values())
+        return Estado(bancos, discos=bancos)
 
-    def desistir(self, id: str) -> None:
-        """Como `abortar`, mas sem ninguém mandar."""
-        self.negocio.desfazer(self.banco, self.esquecer_promessa(id), "cansou de esperar")
-        self.palco.mostrar(id, self.nome, self.nome, "desiste")
+    def transicoes(self, estado: Estado, com_falhas: bool) -> Iterator[Transicao[Estado]]:
+        """Devolve todos os jeitos de a próxima execução terminar."""
+        if estado.acabou:
+            return
+        yield from self._executar(estado, com_falhas, recupera=True)
+        if self.travados(estado) and estado.iniciados < len(self.casos):
+            yield from self._executar(estado, com_falhas, recupera=False)
+
+    def _executar(
+        self, estado: Estado, com_falhas: bool, recupera: bool
+    ) -> list[Transicao[Estado]]:
+        coordenador = self.iniciar_coordenador(estado)
+        transicoes = coordenador.executar(partial(coordenador.rodar, recupera), com_falhas)
+        for banco in coordenador.bancos:
+            banco.close()
+        return transicoes
+
+    def iniciar_coordenador(self, estado: Estado) -> "Coordenador":
+        """Devolve um programa novo, que só conhece os bancos e o log deste estado."""
+        return Coordenador(self, estado)
+
+    def bancos(self, estado: Estado) -> tuple[Copia, ...]:
+        """Devolve o que está gravado no banco de cada participante."""
+        return estado.bancos
+
+    def reiniciar(self, estado: Estado) -> Estado:
+        """Devolve o estado em que o coordenador ainda roda mais uma vez."""
+        return estado._replace(acabou=False)
+
+    def travados(self, estado: Estado) -> tuple[str, ...]:
+        """Devolve os participantes que têm uma promessa."""
+        return _com_promessas(estado.bancos)
+
+    def exigencias(self, estado: Estado) -> tuple[Caso, ...]:
+        """Devolve os casos. O que topou com uma morte ou uma trava pode terminar cancelado."""
+        return tuple(
+            caso if caso.id in estado.atendidos else caso._replace(fim=None) for caso in self.casos
+        )
 
 
-class LogNaMemoria(LogNoPalco):
-    """O log, sem arquivo."""
-
-    def __init__(self, ensaio: "EnsaioDa2PC"):
-        self.palco, self.escritas = ensaio, []
-
-    def forcar(self, linha: str) -> None:
-        self.palco.talvez_morra()
-        self.escritas.append(linha)
-
-    def linhas(self) -> list[str]:
-        return self.escritas
+def _com_promessas(bancos: tuple[Copia, ...]) -> tuple[str, ...]:
+    return tuple(nome for nome, banco in zip(PARTICIPANTES, bancos) if banco.tabelas["promessas"])
 
 
-class EnsaioDa2PC(Ensaio, Palco):
-    """um_banco: se os quatro donos dividem o mesmo banco."""
+class Coordenador(Programa[Estado]):
+    """Uma execução do monolito, com os participantes de verdade."""
 
-    quem, ate_recomecar = "coordenador", "até a próxima execução"
+    def __init__(self, modelo: Modelo2PC, estado: Estado):
+        super().__init__("coordenador", modelo.codigo)
+        self.casos = modelo.casos
+        self.bancos = [
+            BancoEmMemoria(gravado, no_disco, self.pode_morrer)
+            for gravado, no_disco in zip(estado.bancos, estado.discos)
+        ]
+        self.linhas_do_log = estado.log
+        self.iniciados = estado.iniciados
+        self.atendidos = estado.atendidos
+        self.acabou = False
 
-    def __init__(
-        self,
-        pedido: dict,
-        conduzir: Callable = coordenador.conduzir,
-        recuperar: Callable = coordenador.recuperar,
-        um_banco: bool = False,
-    ):
-        Ensaio.__init__(self, [conduzir, recuperar], "".join(TABELAS.values()), com_total(pedido))
-        Palco.__init__(self, [*TABELAS], Namespace(passo=False, fora_do_ar=None))
-        self.conduzir, self.recuperar = conduzir, recuperar
-        self.log, self.bancos, self.marcadas = LogNaMemoria(self), [], []
-        for donos in [DONOS] if um_banco else [[dono] for dono in DONOS]:
-            banco = abrir("".join(TABELAS[dono.__name__] for dono in donos), self.talvez_morra)
-            self.bancos.append(banco)
-            self.participantes += [ParticipanteNoEnsaio(dono, banco, self) for dono in donos]
-        self.inicio = self.gravado(False)._replace(fase="chega")
+    def rodar(self, recupera: bool) -> None:
+        """Faz o que `atender`, de app.py, faz: recupera e conduz os pedidos que faltam."""
+        conduzir, recuperar = self.codigo.carregar()
+        participantes = [
+            ParticipanteObservado(nome, banco, self)
+            for nome, banco in zip(PARTICIPANTES, self.bancos)
+        ]
+        log = LogEmMemoria(self)
+        if recupera:
+            recuperar(participantes, log)
+        else:
+            self.anotar(Acao.PULA_RECUPERACAO)
+        for caso in self.casos[self.iniciados :]:
+            self.pedido = caso.id
+            self.iniciados += 1
+            conduzir(caso.com_total(), participantes, log)
+            if recupera:
+                self.atendidos |= {caso.id}
+        self.acabou = recupera
 
-    # --- um estado ---
-
-    def gravado(self, morreu: bool) -> Estado:
+    def resultado(self) -> Estado:
+        """Devolve o estado da loja neste instante."""
         return Estado(
-            "volta" if morreu else "acabou",
             tuple(banco.gravado for banco in self.bancos),
             tuple(banco.no_disco for banco in self.bancos),
-            tuple(self.log.escritas),
-            tuple(quem.nome for quem in self.participantes if quem.paciencia),
+            self.linhas_do_log,
+            self.iniciados,
+            self.atendidos,
+            self.acabou,
         )
 
-    def escrever(self, estado: Estado) -> None:
-        for banco, gravado, no_disco in zip(self.bancos, estado.bancos, estado.discos):
-            banco.escrever(gravado, no_disco)
-        self.log.escritas, self.marcadas = [*estado.log], self.quem_prometeu()
-        for quem in self.participantes:
-            quem.paciencia = 0
+    def restos(self) -> Iterator[tuple[Falha, Estado]]:
+        """Devolve a morte e as quedas de energia, em que cada banco pode ou não perder algo."""
+        estado = self.resultado()._replace(acabou=False)
+        yield Falha.MORTE, estado
+        versoes = [dict.fromkeys(par) for par in zip(estado.bancos, estado.discos)]
+        for bancos in product(*versoes):
+            if bancos != estado.bancos:
+                yield Falha.QUEDA_DE_ENERGIA, estado._replace(bancos=bancos, discos=bancos)
 
-    def recomecar(self, estado: Estado) -> Estado:
-        return estado._replace(fase="volta")
+    def travados(self) -> tuple[str, ...]:
+        """Devolve os participantes que têm uma promessa agora."""
+        return _com_promessas(tuple(banco.gravado for banco in self.bancos))
 
-    def parados(self, estado: Estado) -> str:
-        self.escrever(estado)
-        *outros, ultimo = [nome.capitalize() for nome in self.marcadas] or [""]
-        if outros:
-            return f"{', '.join(outros)} e {ultimo} ficam travados"
-        return f"{ultimo} fica travado" if ultimo else ""
 
-    def quanto_ensina(self, historia: Historia) -> tuple:
-        """Prefere a história com mais estrago, sem queda de energia nem erro do Python."""
-        bancos = "".join(historia.estado.bancos)
-        falhas = [passo.falha for passo in historia.passos]
-        return (
-            historia.quebrada != "",
-            "a energia" not in falhas,
-            historia.quebrada != "python",
-            "despachado" in bancos,
-            bancos.count('"promessas": [['),
-        )
+class ParticipanteObservado(Participante):
+    """Um participante de verdade, que anota cada passo."""
 
-    # --- o que pode acontecer depois ---
+    def __init__(self, nome: str, banco: Banco, coordenador: Coordenador):
+        super().__init__(nome, PARTICIPANTES[nome], banco)
+        self._anotar = partial(coordenador.anotar, quem=nome)
 
-    def seguintes(self, estado: Estado) -> list[Passo]:
-        self.escrever(estado)
-        if estado.fase == "chega":
-            return self.rodar(self.atender)
-        if estado.fase == "acabou":
-            return []
-        passos = self.rodar(lambda: self.voltar(estado.cansados))
-        for bancos in {*product(*zip(estado.bancos, estado.discos))} - {estado.bancos}:
-            self.escrever(estado._replace(bancos=bancos, discos=bancos))
-            inteiro, *_ = self.rodar(lambda: self.voltar(estado.cansados))
-            escuro = "", "a energia cai, e some o que não foi forçado ao disco"
-            passos.append(inteiro._replace(linhas=[escuro, *inteiro.linhas], falha="a energia"))
-        return passos
-
-    def atender(self) -> None:
-        """Conduz o pedido, com os parâmetros que a função pede."""
-        valores = {
-            "pedido": self.pedido,
-            "participantes": self.participantes,
-            "log": self.log,
-            "banco": self.bancos[0],
-        }
+    def preparar(self, pedido: Pedido) -> None:
+        """Prepara e anota o voto."""
         try:
-            self.conduzir(*[valores[nome] for nome in signature(self.conduzir).parameters])
-        except Recusa:
-            self.mostrar_dentro("para: ninguém trata a recusa")
+            super().preparar(pedido)
+        except Recusa as recusa:
+            self._anotar(Acao.VOTA_NAO, pedido["id"], objeto=str(recusa))
+            raise
+        travas = ", ".join(self.negocio.o_que_trava(pedido))
+        self._anotar(Acao.VOTA_SIM, pedido["id"], objeto=travas)
 
-    def voltar(self, cansados: tuple[str, ...]) -> None:
-        """Quem cansou de esperar desiste. Só então o coordenador volta e recupera."""
-        for participante in self.participantes:
-            if participante.nome in cansados and participante.promessas():
-                participante.desistir(self.pedido["id"])
-        self.recuperar(self.participantes, self.log)
+    def confirmar(self, id: str) -> None:
+        """Confirma e anota."""
+        super().confirmar(id)
+        self._anotar(Acao.OBEDECE, id, objeto="confirmar")
 
-    # --- o desenho, guardado em vez de mostrado ---
+    def abortar(self, id: str, motivo: str) -> None:
+        """Aborta e anota."""
+        super().abortar(id, motivo)
+        self._anotar(Acao.OBEDECE, id, objeto="abortar")
 
-    def mostrar(self, id: str, de: str, para: str, texto: str, nota: str = "") -> None:
-        if texto != "preparar":  # a resposta basta
-            self.marcadas = self.quem_prometeu()
-            self.linhas.append(("", self.linha(id, de, para, texto, self.marcadas, nota=nota)))
 
-    def mostrar_dentro(self, texto: str) -> None:
-        self.linhas.append(
-            ("", self.linha(self.pedido["id"], self.quem, self.quem, texto, self.marcadas))
-        )
+class LogEmMemoria(Log):
+    """O log de verdade, com as linhas no estado em vez de num arquivo."""
+
+    def __init__(self, coordenador: Coordenador):
+        self._coordenador = coordenador
+
+    def decidiu(self, id: str) -> bool:
+        """Diz se o log tem CONFIRMAR para este pedido e anota a resposta."""
+        decidido = super().decidiu(id)
+        self._coordenador.anotar(Acao.ACHA_DECISAO if decidido else Acao.NAO_ACHA_DECISAO, id)
+        return decidido
+
+    def linhas(self) -> list[str]:
+        """Devolve uma lista nova, com as linhas que não estão vazias."""
+        return [linha for linha in self._coordenador.linhas_do_log if linha]
+
+    def forcar(self, linha: str) -> None:
+        """Acrescenta a linha, se o programa não morrer antes."""
+        texto = str(linha)
+        self._coordenador.pode_morrer()
+        self._coordenador.linhas_do_log += tuple(texto.splitlines())
+        id, _, decisao = texto.partition(" ")
+        if decisao == "CONFIRMAR":
+            self._coordenador.anotar(Acao.DECIDE, id)
+        else:
+            self._coordenador.anotar(Acao.FORCA_LINHA, objeto=texto)

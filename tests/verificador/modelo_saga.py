@@ -1,240 +1,139 @@
-"""O que é um estado da saga e o que pode acontecer depois dele.
+"""Os estados e as transições da saga.
 
-Pode acontecer, quantas vezes for: alguém grava um pedido; um serviço dá os quatro passos, com um ou
-dois eventos da fila dele, em qualquer ordem; esse serviço morre antes de gravar, de publicar ou de
-dar o ack, e a energia pode cair junto; o RabbitMQ perde tudo. Numa fila, duas mensagens iguais
-contam como uma. A busca está em comum/ensaio.py.
+Numa transição, alguém grava um pedido, ou um serviço trata um ou dois eventos da fila dele, em
+qualquer ordem, ou o RabbitMQ perde tudo. Um serviço pode morrer antes de gravar, de publicar ou de
+dar o ack, e a energia pode cair junto.
 """
 
-import json
-import re
-from collections.abc import Callable
+from collections.abc import Iterator, Sequence
 from functools import cache
-from importlib import import_module
 from itertools import permutations
 from typing import NamedTuple
 
-from comum.banco import transacao
-from verificador.busca import Ensaio, Historia, Passo, abrir
-from coreografia import EVENTOS, Evento
-from diagrama_saga import RAIAS, setas
-from servico import LOTE, Servico, tabelas
-from servico_pedidos import abrir_sagas, registrar
+from servico import tabelas
+from verificador.banco_em_memoria import Copia, copia_inicial
+from verificador.casos import Caso
+from verificador.historia import Falha, Passo, Transicao, Violacao
+from verificador.modelo import Modelo
+from verificador.programa import Codigo
+from verificador.servico_simulado import (
+    Efeito,
+    Lote,
+    Processo,
+    ServicoSimulado,
+    Tarefa,
+    novo_processo,
+)
 
 
 class Estado(NamedTuple):
-    bancos: tuple[str, ...]  # o que há no banco de cada serviço
-    abertas: int  # o último pedido cuja saga Pedidos abriu nesta conexão
-    mensagens: frozenset  # (quem ouve, id, corpo) de cada uma que está no RabbitMQ
+    """Os serviços, a começar por Pedidos, e as mensagens que esperam nas filas."""
+
+    processos: tuple[Processo, ...]
+    mensagens: Lote = ()
 
 
-class Mudanca(NamedTuple):
-    """O que muda num estado quando um serviço trabalha."""
-
-    bancos: tuple[str, ...]  # o que há agora em cada um; "" se não mudou
-    abertas: int | None  # None se não mudou
-    esquecidas: frozenset
-    publicadas: frozenset
-
-    def aplicar(self, estado: Estado) -> Estado:
-        bancos = [depois or antes for antes, depois in zip(estado.bancos, self.bancos)]
-        return Estado(
-            tuple(bancos),
-            estado.abertas if self.abertas is None else self.abertas,
-            estado.mensagens - self.esquecidas | self.publicadas,
-        )
+def perda_das_filas(destino: Estado) -> Transicao[Estado]:
+    """Devolve a transição em que o RabbitMQ perde tudo."""
+    return Transicao(destino, (Passo("rabbitmq", Falha.PERDA_DAS_FILAS),), Falha.PERDA_DAS_FILAS)
 
 
-class ServicoNoEnsaio(Servico):
-    """Um serviço que mostra o que faz por dentro."""
+class ModeloSaga(Modelo[Estado]):
+    """A loja dos microsserviços. O código em teste é `processar_lote` e `responder`."""
 
-    ensaio: "EnsaioDaSaga"
+    arquitetura = "saga"
 
-    def agir(self, evento: Evento) -> Evento:
-        funcao = self.ouve[evento.tipo].__name__
-        if not self.ensaio.quem_manda:
-            self.ensaio.tratar(evento.id, funcao)
-            return super().agir(evento)
-        with transacao(self.banco):
-            resposta = super().agir(evento)
-        self.ensaio.linhas.append(("", RAIAS.linha("p-1", "pedidos", self.nome, funcao)))
-        return resposta
+    def __init__(self, codigo: Codigo, casos: Sequence[Caso], max_falhas: int | None = None):
+        super().__init__(codigo, casos, max_falhas)
+        # Cada falha pode repetir uma mensagem. Sem limite de falhas, as repetições contam como uma.
+        self.max_repeticoes = 1 if max_falhas is None else 2
+        self.recebe_varias_vezes = False  # se o código já pediu um segundo lote na mesma chamada
+        # Um serviço aparece na mesma situação em muitos estados, e basta rodá-lo uma vez.
+        self._efeitos_da_tarefa = cache(self._fazer)
+        self._efeitos_da_fila = cache(self._fazer_de_tudo)
 
-    def anotada(self, pergunta: str) -> Evento | None:
-        anotada = super().anotada(pergunta)
-        if anotada:
-            self.ensaio.tratar(pergunta, "já está anotado")
-        return anotada
+    def tabelas(self) -> dict[str, str]:
+        """Devolve {serviço: o SQL das tabelas dele}."""
+        return tabelas()
 
+    def inicio(self) -> Estado:
+        """Devolve os serviços com os dados iniciais, e as filas vazias."""
+        copias = {nome: copia_inicial(sql) for nome, sql in self.tabelas().items()}
+        return Estado(tuple(novo_processo(nome, copia, copia) for nome, copia in copias.items()))
 
-class Fila:
-    """Faz o papel da Fila de fila.py enquanto um serviço dá os quatro passos."""
-
-    def __init__(self, ensaio: "EnsaioDaSaga", lote: tuple):
-        self.ensaio, self.lote = ensaio, lote
-        self.esquecidas, self.publicadas = frozenset(), frozenset()
-
-    def receber(self) -> list[Evento]:
-        for _, id, _ in self.lote:
-            self.ensaio.tratar(id, f"recebe {id.partition(':')[2]}")
-        return [Evento(id, corpo) for _, id, corpo in self.lote]
-
-    def publicar(self, eventos: list[Evento]) -> None:
-        for evento in eventos:
-            self.ensaio.talvez_morra()
-            self.publicadas |= {(quem, evento.id, evento.corpo) for quem in EVENTOS[evento.tipo][1]}
-            self.ensaio.linhas.append(("", setas(evento, "*" if evento.repete else "")))
-
-    def ack(self, eventos: list[Evento]) -> None:
-        self.ensaio.talvez_morra()
-        ids = [evento.id for evento in eventos]
-        self.esquecidas |= {mensagem for mensagem in self.lote if mensagem[1] in ids}
-        self.ensaio.tratar(ids[0], "ack")
-
-
-class EnsaioDaSaga(Ensaio):
-    """pedidos: os que serão gravados, um depois do outro. com_falhas: se alguém pode morrer.
-
-    quem_manda: uma função que, sem evento nenhum, faz tudo assim que o pedido é gravado. simples: a
-    loja dos degraus 2 a 4. Nas tabelas, uma segunda linha toma o lugar da primeira, em vez de ser
-    recusada. E Pedidos não repete nada quando é reiniciado.
-    """
-
-    ate_recomecar, cabecalho = "até Pedidos ser reiniciado", RAIAS.cabecalho
-
-    def __init__(
-        self,
-        pedidos: list[dict],
-        processar_lote: Callable = Servico.processar_lote,
-        responder: Callable = Servico.responder,
-        quem_manda: Callable | None = None,
-        com_falhas: bool = True,
-        simples: bool = False,
-    ):
-        super().__init__(
-            [quem_manda or processar_lote, responder], "".join(tabelas().values()), pedidos[-1]
-        )
-        self.pedidos, self.quem_manda = pedidos, quem_manda
-        self.com_falhas, self.simples = com_falhas, simples
-        ensaiado = type(
-            "ServicoEnsaiado",
-            (ServicoNoEnsaio,),
-            {"ensaio": self, "processar_lote": processar_lote, "responder": responder},
-        )
-        self.servicos = []
-        for nome, sql in tabelas().items():
-            if simples:
-                sql = re.sub(r"PRIMARY KEY( \([^)]*\))?", r"\g<0> ON CONFLICT REPLACE", sql)
-            ouve = import_module(f"servico_{nome}").OUVE
-            self.servicos.append(ensaiado(nome, ouve, abrir(sql, self.talvez_morra)))
-        self.inicio = Estado(self.gravados(), 0, frozenset())
-        # Guarda o que um serviço faz numa situação, porque ela aparece em muitos estados.
-        self.trabalhar = cache(self.trabalhar)
-
-    def gravados(self) -> tuple[str, ...]:
-        return tuple(servico.banco.gravado for servico in self.servicos)
-
-    def recomecar(self, estado: Estado) -> Estado:
-        return estado if self.simples else estado._replace(abertas=0)
-
-    def parados(self, estado: Estado) -> str:
-        pedidos = json.loads(estado.bancos[0])["pedidos"]
-        return "o pedido espera" if any("pendente" in pedido for pedido in pedidos) else ""
-
-    def quebrada(self, estado: Estado, parado: bool) -> str:
-        return super().quebrada(estado, parado) or ("ack" if parado and estado.mensagens else "")
-
-    def contar(self, historia: Historia) -> str:
-        if historia.quebrada == "ack":
-            return (
-                f"Sem ack, a fila não esquece nada: depois de {2 * LOTE} eventos, não entrega "
-                "mais nenhum."
+    def transicoes(self, estado: Estado, com_falhas: bool) -> Iterator[Transicao[Estado]]:
+        """Devolve o que cada serviço pode fazer agora e, por último, a perda das filas."""
+        for posicao, processo in enumerate(estado.processos):
+            fila = tuple(
+                mensagem for mensagem in estado.mensagens if mensagem.servico == processo.nome
             )
-        return super().contar(historia)
+            for efeito in self._efeitos_da_fila(processo, fila, com_falhas):
+                destino = self._aplicar(estado, posicao, efeito.destino)
+                yield Transicao(destino, efeito.passos, efeito.falha, efeito.erro)
+        if com_falhas and estado.mensagens:
+            reconectados = []
+            for processo in estado.processos:
+                (efeito,) = self._efeitos_da_tarefa(processo, Tarefa(reconectar=True), False)
+                reconectados.append(efeito.destino.processo)
+            yield perda_das_filas(Estado(tuple(reconectados)))
 
-    # --- o que pode acontecer depois ---
+    def _tarefas(self, processo: Processo, fila: Lote) -> Iterator[Tarefa]:
+        if processo.nome == "pedidos":
+            registrados = len(processo.gravado.tabelas["pedidos"])
+            if registrados < len(self.casos):
+                yield Tarefa(registrar=self.casos[registrados])
+            yield Tarefa()  # só abre as sagas
+        for mensagem in fila:
+            yield Tarefa(lotes=((mensagem,),))
+        for primeira, segunda in permutations(fila, 2):
+            yield Tarefa(lotes=((primeira, segunda),))
+            if self.recebe_varias_vezes:  # a segunda chega enquanto ele trata a primeira
+                yield Tarefa(lotes=((primeira,), (segunda,)))
 
-    def seguintes(self, estado: Estado) -> list[Passo]:
-        passos = []
-        novos = self.pedidos[len(json.loads(estado.bancos[0])["pedidos"]) :]
-        if novos:
-            self.servicos[0].banco.escrever(estado.bancos[0])
-            self.preparar("pedidos")
-            passos += self.rodar(lambda: self.entrar(novos[0]))
-        for servico, gravado in zip(self.servicos, estado.bancos):
-            fila = frozenset(uma for uma in estado.mensagens if uma[0] == servico.nome)
-            passos += self.trabalhar(servico, gravado, estado.abertas, fila)
-        passos = [passo._replace(estado=passo.estado.aplicar(estado)) for passo in passos]
-        if estado.mensagens:
-            perde = "o RabbitMQ perde tudo"
-            passos.append(Passo(Estado(estado.bancos, 0, frozenset()), [("", perde)], perde))
-        podem = [passo for passo in passos if self.com_falhas or not passo.falha]
-        return sorted(podem, key=e_falha)
+    def _fazer(
+        self, processo: Processo, tarefa: Tarefa, com_falhas: bool
+    ) -> list[Transicao[Efeito]]:
+        servico = ServicoSimulado(processo, self.codigo)
+        efeitos = servico.fazer(tarefa, com_falhas)
+        servico.banco.close()
+        self.recebe_varias_vezes |= servico.pediu_mais
+        return efeitos
 
-    def entrar(self, pedido: dict) -> None:
-        """Alguém grava um pedido."""
-        registrar(self.servicos[0], [pedido])
-        if self.quem_manda:
-            criado = Servico.anotada(self.servicos[0], pedido["id"])
-            self.quem_manda(criado, *self.servicos)
+    def _fazer_de_tudo(
+        self, processo: Processo, fila: Lote, com_falhas: bool
+    ) -> list[Transicao[Efeito]]:
+        """Os efeitos de todas as tarefas que o serviço pode fazer com esta fila."""
+        efeitos = []
+        for tarefa in self._tarefas(processo, fila):
+            efeitos += self._efeitos_da_tarefa(processo, tarefa, com_falhas)
+        return efeitos
 
-    def trabalhar(
-        self, servico: Servico, gravado: str, abertas: int, fila: frozenset
-    ) -> list[Passo]:
-        """Uma volta de `viver`, de programa.py, com cada lote que a fila pode entregar."""
+    def _aplicar(self, estado: Estado, posicao: int, efeito: Efeito) -> Estado:
+        processos = list(estado.processos)
+        processos[posicao] = efeito.processo
+        mensagens = list(estado.mensagens)
+        for mensagem in efeito.saem:
+            mensagens.remove(mensagem)
+        for mensagem in efeito.entram:
+            if mensagens.count(mensagem) < self.max_repeticoes:
+                mensagens.append(mensagem)
+        return Estado(tuple(processos), tuple(sorted(mensagens)))
 
-        def viver() -> None:
-            if servico.nome == "pedidos":
-                self.abertas = abrir_sagas(servico, self.fila, abertas)
-            if self.fila.lote:
-                servico.processar_lote(self.fila)
+    def bancos(self, estado: Estado) -> tuple[Copia, ...]:
+        """Devolve o que está gravado no banco de cada serviço."""
+        return tuple(processo.gravado for processo in estado.processos)
 
-        passos = []
-        for lote in [lote for n in range(3) for lote in permutations(sorted(fila), n)]:
-            if not self.quem_manda:
-                servico.banco.escrever(gravado)
-                self.preparar(servico.nome, lote)
-                passos += self.rodar(viver)
-        unicos: dict[tuple, Passo] = {}
-        for passo in sorted(passos, key=e_falha):
-            unicos.setdefault((passo.estado, repr(passo.erro)), passo)
-        return [*unicos.values()]
+    def reiniciar(self, estado: Estado) -> Estado:
+        """Devolve o estado depois de reiniciar Pedidos, que abre de novo as sagas pendentes."""
+        pedidos = estado.processos[0]
+        reiniciado = novo_processo(pedidos.nome, pedidos.gravado, pedidos.no_disco, True)
+        return self._aplicar(estado, 0, Efeito(reiniciado, (), tuple(pedidos.sem_ack)))
 
-    def preparar(self, quem: str, lote: tuple = ()) -> None:
-        """É a vez deste serviço, com estas mensagens."""
-        self.quem, self.abertas = quem, None
-        self.fila, self.antes = Fila(self, lote), self.gravados()
-        self.id = lote[0][1].partition(":")[0] if lote else self.pedidos[0]["id"]
-
-    def gravado(self, morreu: bool) -> Mudanca:
-        bancos = [depois * (antes != depois) for antes, depois in zip(self.antes, self.gravados())]
-        abertas = 0 if morreu and self.quem == "pedidos" else self.abertas
-        return Mudanca(tuple(bancos), abertas, self.fila.esquecidas, self.fila.publicadas)
-
-    def talvez_morra(self) -> None:
-        """A energia também pode cair: o que não foi forçado ao disco some."""
-        super().talvez_morra()
-        no_disco = tuple(servico.banco.no_disco for servico in self.servicos)
-        if no_disco != self.gravados():
-            morte = self.mortes[-1]
-            escuro = "", "a energia cai, e some o que não foi forçado ao disco"
-            self.mortes.append(
-                morte._replace(
-                    estado=morte.estado._replace(bancos=no_disco), linhas=[*morte.linhas, escuro]
-                )
-            )
-
-    # --- o desenho ---
-
-    def tratar(self, evento: str, texto: str) -> None:
-        """Desenha o que o serviço fez com um evento. evento: o id dele."""
-        self.id = evento.partition(":")[0]
-        self.mostrar_dentro(texto)
-
-    def mostrar_dentro(self, texto: str) -> None:
-        self.linhas.append((self.quem, RAIAS.linha(self.id, self.quem, self.quem, texto)))
-
-
-def e_falha(passo: Passo) -> bool:
-    """Para deixar as falhas por último: assim, a história só tem as que importam."""
-    return passo.falha != ""
+    def violacao(self, estado: Estado) -> Violacao | None:
+        """Devolve o que há de errado nas contas ou, se elas fecham, nas filas."""
+        violacao = super().violacao(estado)
+        if violacao:
+            return violacao
+        if any(processo.sem_ack for processo in estado.processos):
+            return Violacao.SEM_ACK
+        return Violacao.CICLO if estado.mensagens else None

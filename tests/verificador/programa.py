@@ -1,0 +1,158 @@
+"""Como uma execução só revela todas as mortes possíveis.
+
+O código em teste roda do começo ao fim. Antes de cada gravação, anotamos o que sobraria se o
+programa morresse ali. Uma exceção não serviria de morte, porque um `finally` ainda rodaria.
+"""
+
+import sys
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from inspect import currentframe
+from traceback import walk_tb
+from types import CodeType, FrameType
+from typing import Any, Generic
+
+from verificador.historia import Acao, E, Erro, Falha, FalhaDoVerificador, Passo, Transicao
+
+Funcao = Callable[..., Any]
+MAX_PASSOS = 5000  # numa execução; um lote cheio precisa de uns mil
+
+
+class LacoSemFim(BaseException):
+    """O código em teste passou de MAX_PASSOS sem terminar."""
+
+
+class Codigo:
+    """As funções em teste: `conduzir` e `recuperar`, ou `processar_lote` e `responder`.
+
+    rastreado: se cada morte leva as `linhas_equivalentes`, o que deixa a busca mais lenta.
+    """
+
+    tem_variaveis = False  # se as funções podem lembrar algo de uma chamada para a outra
+
+    def __init__(self, *funcoes: Funcao, rastreado: bool = False):
+        self.funcoes = funcoes
+        self.rastreado = rastreado
+
+    def carregar(self) -> Sequence[Funcao]:
+        """Devolve as funções para um programa que acabou de começar."""
+        return self.funcoes
+
+    def contem(self, trecho: CodeType) -> bool:
+        """Diz se as linhas deste trecho são das que uma história cita."""
+        return any(trecho is funcao.__code__ for funcao in self.funcoes)
+
+    @contextmanager
+    def em_execucao(self) -> Iterator[None]:
+        """Envolve cada execução. As funções da própria loja não precisam de nenhum cuidado."""
+        yield
+
+    def impresso(self) -> list[str]:
+        """Devolve as linhas impressas desde a última chamada, se é que alguém as guarda."""
+        return []
+
+    def descrever(self, excecao: BaseException) -> Erro:
+        """Devolve o registro da exceção, com a última linha deste código por onde ela passou."""
+        quadros = walk_tb(excecao.__traceback__)
+        linhas = [linha for quadro, linha in quadros if self.contem(quadro.f_code)]
+        return Erro(type(excecao).__name__, str(excecao), linhas[-1] if linhas else 0)
+
+
+class Programa(ABC, Generic[E]):
+    """Uma vida do coordenador ou de um serviço, com variáveis e conexões só dela."""
+
+    def __init__(self, nome: str, codigo: Codigo):
+        self.nome = nome
+        self.codigo = codigo
+        self.pedido = ""  # o id do último pedido em que o programa mexeu
+        self.gravacoes_da_acao: int | None = None  # None fora de uma função de negócio
+        self._com_falhas = False
+        self._passos: list[Passo] = []
+        self._falhas: list[Transicao[E]] = []
+        self._linhas_desde_a_gravacao: set[int] = set()
+
+    @abstractmethod
+    def resultado(self) -> E:
+        """Devolve o que a execução fez, agora que ela terminou."""
+
+    @abstractmethod
+    def restos(self) -> Iterable[tuple[Falha, E]]:
+        """Devolve o que sobraria de cada falha que pode acontecer neste instante."""
+
+    def travados(self) -> tuple[str, ...]:
+        """Devolve os participantes que têm uma promessa agora. Por padrão, nenhum."""
+        return ()
+
+    def executar(self, trabalho: Callable[[], object], com_falhas: bool) -> list[Transicao[E]]:
+        """Roda o trabalho. Devolve a transição inteira e, depois, as que uma falha interrompe."""
+        self._com_falhas = com_falhas
+        self._passos, self._falhas = [], []
+        self._linhas_desde_a_gravacao = set()
+        try:
+            with self.codigo.em_execucao(), self._rastrear():
+                trabalho()
+        except FalhaDoVerificador:
+            raise
+        except BaseException as excecao:  # o `quit()` de um aluno também conta
+            erro = self.codigo.descrever(excecao)
+            self._anotar_impresso()
+            fim = self._passo(Acao.LEVANTA_EXCECAO)._replace(linha=erro.linha)
+            return [Transicao(self.resultado(), (*self._passos, fim), erro=erro)]
+        self.pode_morrer()
+        return [Transicao(self.resultado(), tuple(self._passos)), *self._falhas]
+
+    def anotar(self, acao: Acao, pedido: object = "", **campos: str) -> None:
+        """Anota um passo, na linha que está rodando. campos: `quem`, `objeto` ou `corpo`."""
+        if len(self._passos) > MAX_PASSOS:
+            raise LacoSemFim
+        self.pedido = str(pedido) or self.pedido
+        self._anotar_impresso()
+        self._passos.append(self._passo(acao, **campos))
+
+    def pode_morrer(self) -> None:
+        """Marca o instante antes de uma gravação, de uma publicação ou de um ack."""
+        self._anotar_impresso()
+        if not self._com_falhas:
+            return
+        if len(self._falhas) > MAX_PASSOS:
+            raise LacoSemFim
+        for falha, resto in self.restos():
+            morte = self._passo(falha)._replace(
+                no_meio=bool(self.gravacoes_da_acao),
+                linhas_equivalentes=frozenset(self._linhas_desde_a_gravacao),
+            )
+            self._falhas.append(Transicao(resto, (*self._passos, morte), falha))
+        self._linhas_desde_a_gravacao = set()
+        if self.gravacoes_da_acao is not None:
+            self.gravacoes_da_acao += 1
+
+    def _passo(
+        self, o_que: Acao | Falha, quem: str = "", objeto: str = "", corpo: str = ""
+    ) -> Passo:
+        quadro = currentframe()
+        while quadro and not self.codigo.contem(quadro.f_code):
+            quadro = quadro.f_back
+        linha = quadro.f_lineno if quadro else 0
+        return Passo(quem or self.nome, o_que, self.pedido, linha, objeto, corpo, self.travados())
+
+    def _anotar_impresso(self) -> None:
+        for texto in self.codigo.impresso():
+            self._passos.append(Passo(self.nome, Acao.IMPRIME, self.pedido, objeto=texto))
+
+    @contextmanager
+    def _rastrear(self) -> Iterator[None]:
+        """Junta as linhas que rodam. Entre duas gravações, morrer em qualquer uma dá no mesmo."""
+
+        def a_cada_linha(quadro: FrameType, evento: str, _: object) -> Funcao | None:
+            if evento == "line":
+                self._linhas_desde_a_gravacao.add(quadro.f_lineno)
+            return a_cada_linha if self.codigo.contem(quadro.f_code) else None
+
+        anterior = sys.gettrace()
+        if self.codigo.rastreado and self._com_falhas:
+            sys.settrace(a_cada_linha)
+        try:
+            yield
+        finally:
+            sys.settrace(anterior)

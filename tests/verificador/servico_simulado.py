@@ -1,0 +1,247 @@
+"""Uma vida de um serviço de verdade, com uma fila na memória que segue as regras de fila.py."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+from functools import cache, cached_property
+from importlib import import_module
+from typing import NamedTuple
+
+import servico_pedidos
+from coreografia import EVENTOS, Evento
+from servico import Servico
+from validacao import conferir_evento, conferir_total_e_motivo
+from verificador.banco_em_memoria import BancoEmMemoria, Copia
+from verificador.casos import Caso
+from verificador.historia import Acao, Falha, Transicao
+from verificador.programa import Codigo, Programa
+
+
+class Mensagem(NamedTuple):
+    """Um evento na fila de um serviço."""
+
+    servico: str
+    id: str
+    corpo: str
+
+
+Lote = tuple[Mensagem, ...]
+
+
+class Tarefa(NamedTuple):
+    """O que um serviço faz numa transição. Vazia, é uma volta do laço sem nenhum evento."""
+
+    lotes: tuple[Lote, ...] = ()  # o que cada chamada de `receber` devolve
+    registrar: Caso | None = None
+    reconectar: bool = False  # a um RabbitMQ que perdeu tudo
+
+
+class Vida(NamedTuple):
+    """Com que banco um processo começou e o que fez. Repetir isso refaz as variáveis dele."""
+
+    gravado: Copia
+    no_disco: Copia
+    tarefas: tuple[Tarefa, ...] = ()
+
+
+@dataclass(frozen=True)
+class Processo:
+    """Um serviço entre duas tarefas. As variáveis dele, em `vida`, não entram na comparação."""
+
+    nome: str
+    gravado: Copia
+    no_disco: Copia
+    vida: Vida = field(compare=False)
+    sem_ack: frozenset[Mensagem] = frozenset()  # a fila só as entrega de novo depois de uma morte
+    ultimo_aberto: int = 0  # o de `abrir_sagas`, em Pedidos
+    reiniciado: bool = False  # se morreu e ainda não tratou nenhum lote
+
+    def __hash__(self) -> int:
+        return self._hash
+
+    @cached_property
+    def _hash(self) -> int:
+        """A busca compara os mesmos processos milhões de vezes."""
+        return hash((self.gravado, self.sem_ack, self.ultimo_aberto, self.reiniciado))
+
+
+def novo_processo(nome: str, gravado: Copia, no_disco: Copia, reiniciado: bool = False) -> Processo:
+    """Devolve um processo que acabou de começar, com este banco."""
+    return Processo(nome, gravado, no_disco, Vida(gravado, no_disco), reiniciado=reiniciado)
+
+
+class Efeito(NamedTuple):
+    """Como uma tarefa deixa o serviço, e as mensagens que saem das filas e entram nelas."""
+
+    processo: Processo
+    saem: Lote
+    entram: Lote
+
+
+class ServicoSimulado(Programa[Efeito]):
+    """Um processo rodando. Faz o papel de `consumir`, de consumidor.py."""
+
+    def __init__(self, processo: Processo, codigo: Codigo):
+        super().__init__(processo.nome, codigo)
+        self.vida = processo.vida._replace(tarefas=())
+        self.banco = BancoEmMemoria(self.vida.gravado, self.vida.no_disco, self.pode_morrer)
+        self.servico: Servico | None = None
+        self.reiniciado = processo.reiniciado
+        self.lotes: list[Lote] = []
+        self.recebidas: list[Mensagem] = []
+        self.publicadas: list[Mensagem] = []
+        self.pediu_mais = False  # se chamou `receber` depois de os lotes acabarem
+        self._conectar()
+        for tarefa in processo.vida.tarefas:
+            self.fazer(tarefa, com_falhas=False)
+
+    def fazer(self, tarefa: Tarefa, com_falhas: bool) -> list[Transicao[Efeito]]:
+        """Devolve o efeito da tarefa inteira e, depois, o de cada falha no meio dela."""
+        self.vida = self.vida._replace(tarefas=(*self.vida.tarefas, tarefa))
+        self.lotes, self.recebidas, self.publicadas = list(tarefa.lotes), [], []
+        return self.executar(lambda: self._trabalhar(tarefa), com_falhas)
+
+    def _conectar(self) -> None:
+        self.fila = FilaEmMemoria(self)
+        self.sem_ack: dict[int, Mensagem] = {}  # por delivery_tag
+        self.ultimo_aberto = 0
+
+    def _trabalhar(self, tarefa: Tarefa) -> None:
+        servico = self.servico = self.servico or ServicoObservado(self)
+        if tarefa.reconectar:
+            self._conectar()
+        elif tarefa.registrar:
+            self.pedido = tarefa.registrar.id
+            servico_pedidos.registrar(servico, [tarefa.registrar.como_chega()])
+        elif self.nome == "pedidos":
+            self.ultimo_aberto = servico_pedidos.abrir_sagas(servico, self.fila, self.ultimo_aberto)
+        if tarefa.lotes:
+            self.reiniciado = False
+            servico.processar_lote(self.fila)
+
+    def resultado(self) -> Efeito:
+        """Devolve o efeito da tarefa, com o serviço ainda vivo."""
+        processo = Processo(
+            self.nome,
+            self.banco.gravado,
+            self.banco.no_disco,
+            self.vida,
+            frozenset(self.sem_ack.values()),
+            self.ultimo_aberto,
+            self.reiniciado,
+        )
+        return Efeito(processo, tuple(self.recebidas), tuple(self.publicadas))
+
+    def restos(self) -> Iterator[tuple[Falha, Efeito]]:
+        """Devolve a morte e a queda de energia. Nas duas, o que está sem ack volta à fila."""
+        sobras = {Falha.MORTE: self.banco.gravado}
+        if self.banco.no_disco != self.banco.gravado:
+            sobras[Falha.QUEDA_DE_ENERGIA] = self.banco.no_disco
+        entram = (*self.sem_ack.values(), *self.publicadas)
+        for falha, gravado in sobras.items():
+            processo = novo_processo(
+                self.nome, gravado, self.banco.no_disco, self.codigo.tem_variaveis
+            )
+            yield falha, Efeito(processo, tuple(self.recebidas), entram)
+
+
+class ServicoObservado(Servico):
+    """O `servico` que o código em teste recebe. Anota cada passo."""
+
+    def __init__(self, programa: ServicoSimulado):
+        ouve = import_module(f"servico_{programa.nome}").OUVE
+        super().__init__(programa.nome, ouve, programa.banco)
+        self._programa = programa
+        self._processar_lote, self._responder = programa.codigo.carregar()
+
+    def processar_lote(self, fila: object) -> None:
+        """Chama o `processar_lote` em teste."""
+        self._processar_lote(self, fila)
+
+    def responder(self, evento: Evento) -> Evento:
+        """Chama o `responder` em teste."""
+        resposta: Evento = self._responder(self, evento)
+        return resposta
+
+    def agir(self, evento: Evento) -> Evento:
+        """Age e conta as gravações, porque fora de uma transação dá para morrer entre duas."""
+        funcao = getattr(self.ouve[evento.tipo], "__name__", "agir")
+        self._programa.anotar(Acao.AGE, evento.id_do_pedido, objeto=funcao)
+        self._programa.gravacoes_da_acao = 0
+        try:
+            return super().agir(evento)
+        finally:
+            self._programa.gravacoes_da_acao = None
+
+    def anotada(self, pergunta: str) -> Evento | None:
+        """Devolve a resposta anotada, ou None. Achar uma resposta é um passo."""
+        resposta = super().anotada(pergunta)
+        if resposta:
+            self._programa.anotar(Acao.ACHA_RESPOSTA, resposta.id_do_pedido)
+        return resposta
+
+
+class AckInvalido(Exception):
+    """Um ack que, na fila de verdade, dá um erro ou apaga eventos que ninguém tratou."""
+
+
+class FilaEmMemoria:
+    """A `fila` que o código em teste recebe. Dura uma conexão."""
+
+    def __init__(self, programa: ServicoSimulado):
+        self._programa = programa
+        self._entregas = 0
+
+    def receber(self) -> list[Evento]:
+        """Devolve o próximo lote da tarefa ou, se eles acabaram, uma lista vazia."""
+        programa = self._programa
+        if not programa.lotes:
+            programa.pediu_mais = True
+            return []
+        eventos = []
+        for mensagem in programa.lotes.pop(0):
+            self._entregas += 1
+            evento = Evento(mensagem.id, mensagem.corpo, delivery_tag=self._entregas)
+            eventos.append(evento)
+            programa.recebidas.append(mensagem)
+            programa.sem_ack[evento.delivery_tag] = mensagem
+            programa.anotar(Acao.RECEBE, evento.id_do_pedido, objeto=evento.tipo)
+        return eventos
+
+    def publicar(self, eventos: Iterable[Evento]) -> None:
+        """Publica um evento por vez. O que está malformado não chega a nenhum serviço."""
+        for evento in list(eventos):
+            ouvintes = EVENTOS[evento.tipo].ouvintes
+            self._programa.pode_morrer()
+            if _bem_formado(evento.id, evento.corpo):
+                acao = Acao.REPUBLICA if evento.repete else Acao.PUBLICA
+                for ouvinte in ouvintes:
+                    self._programa.publicadas.append(Mensagem(ouvinte, evento.id, evento.corpo))
+            else:
+                acao = Acao.PUBLICA_MALFORMADO
+            self._programa.anotar(acao, evento.id_do_pedido, objeto=evento.tipo, corpo=evento.corpo)
+
+    def ack(self, eventos: list[Evento]) -> None:
+        """Esquece o último destes eventos e os entregues antes. Pode levantar AckInvalido."""
+        if not eventos:
+            raise AckInvalido("a lista está vazia")
+        ultimo = eventos[-1]
+        sem_ack = self._programa.sem_ack
+        if ultimo.delivery_tag not in sem_ack:
+            defeito = "já tinha ack" if ultimo.delivery_tag else "não veio de receber"
+            raise AckInvalido(f"{ultimo.id} {defeito}")
+        self._programa.pode_morrer()
+        for numero in [numero for numero in sem_ack if numero <= ultimo.delivery_tag]:
+            del sem_ack[numero]
+        self._programa.anotar(Acao.DA_ACK, ultimo.id_do_pedido)
+
+
+@cache
+def _bem_formado(id: str, corpo: str) -> bool:
+    evento = Evento(id, corpo)
+    try:
+        conferir_total_e_motivo(evento.pedido)
+        for ouvinte in EVENTOS[evento.tipo].ouvintes:
+            conferir_evento(ouvinte, evento)
+    except (ValueError, TypeError, KeyError):
+        return False
+    return True
