@@ -1,0 +1,48 @@
+"""A minha 2PC (Two-Phase Commit). Copie este arquivo, escreva as duas funções e verifique:
+
+    python tests/aula/verificar.py minha.py
+
+Um pedido precisa ser confirmado nos quatro participantes ou em nenhum, e ninguém pode ficar
+travado. O programa pode morrer em qualquer linha. Ao morrer, as variáveis somem, e só ficam o log e
+os bancos dos participantes. Numa queda de energia, um `confirmar` ou um `abortar` recente também
+pode sumir, e a promessa reaparece.
+
+`participantes` é uma lista com Pedidos, Estoque, Pagamentos e Envio, nesta ordem. Cada um tem:
+
+    participante.preparar(pedido)     Grava uma promessa e trava o que o pedido usa (voto SIM), ou
+                                      levanta Recusa (voto NÃO). Chame uma vez só por pedido.
+    participante.confirmar(id)        Cumpre a promessa: separa, cobra ou despacha. Não tem volta.
+    participante.abortar(id, motivo)  Desfaz a promessa. O motivo é um texto, como str(recusa).
+    participante.promessas()          {id: pedido}, com o que ele prometeu e ainda não resolveu.
+
+Sem uma promessa daquele pedido, `confirmar` e `abortar` não fazem nada. Pedidos nunca recusa, e só
+registra um pedido, até o que vai ser cancelado, quando alguém chama o `preparar` dele.
+
+O `log` é um texto que resiste a qualquer falha:
+
+    log.decidir(id)    Grava a linha "ID CONFIRMAR".
+    log.decidiu(id)    Diz se essa linha está no log.
+    log.forcar(linha)  Grava um texto qualquer, se você preferir um formato seu.
+    log.linhas()       A lista de tudo o que já foi gravado.
+
+O que você imprimir com `print` aparece no desenho do contraexemplo.
+"""
+
+from participante import Recusa
+
+
+def conduzir(pedido, participantes, log):
+    """Leva um pedido até o fim. Ele é concluído se ninguém recusa e cancelado se alguém recusa.
+
+    A loja chama esta função uma vez para cada pedido, um depois do outro, e não repete a chamada
+    depois de uma morte. `pedido` é um dicionário, e pedido["id"] é um texto, como "p-1". A função
+    não devolve nada nem deixa escapar nenhuma exceção.
+    """
+
+
+def recuperar(participantes, log):
+    """Resolve todos os pedidos que uma morte deixou em dúvida. Pode haver nenhum, um ou vários.
+
+    A loja chama esta função quando o programa começa, antes do primeiro pedido. (Com
+    --sem-recuperar, a chamada fica para a execução seguinte.) O programa pode morrer aqui também.
+    """

@@ -1,0 +1,55 @@
+"""A minha saga. Copie este arquivo, escreva as duas funções e verifique:
+
+    python tests/aula/verificar.py minha.py
+
+Os quatro serviços usam as suas funções, cada um no seu processo. Todo pedido precisa terminar, sem
+que nada seja feito duas vezes e sem que nenhum evento fique na fila. Um serviço pode morrer em
+qualquer linha. Ao morrer, as variáveis somem, só o banco fica, e a fila entrega de novo o que
+estava sem ack. O RabbitMQ também pode perder tudo. Nesse caso, a loja publica outra vez o
+pedido.criado de cada pedido pendente, e a saga precisa andar de novo a partir dele.
+
+    fila.receber()          A lista dos eventos que chegaram (um lote), ou [] se não há mais nenhum.
+                            Enquanto o serviço vive, a fila não repete uma entrega. Mas um evento
+                            publicado duas vezes chega duas vezes, talvez no mesmo lote.
+    fila.publicar(eventos)  Manda cada evento da lista a quem o ouve. Não tem volta.
+    fila.ack(eventos)       A fila esquece o último evento da lista e todos os que entregou antes
+                            dele. Esse evento precisa ter vindo de `receber` e ainda estar sem ack.
+
+    servico.agir(evento)             Reserva, cobra, despacha ou compensa, com várias gravações no
+                                     banco. Devolve a resposta, um Evento que falta publicar.
+    servico.anotar(chave, resposta)  Grava um Evento no banco. A chave é um texto ainda não usado.
+    servico.anotada(chave)           O Evento que foi gravado com essa chave, ou None.
+    servico.responder(evento)        Chama a sua função `responder`.
+    servico.banco                    A conexão do sqlite3. Se quiser, crie tabelas suas nela.
+
+    with transacao(servico.banco):   Grava tudo o que o bloco faz no banco, ou nada. Fora de uma
+                                     transação, cada gravação acontece sozinha. Uma transação não
+                                     pode ficar dentro de outra.
+
+    evento.id      Como "p-1:pedido.criado". Quando o evento se repete, o id é o mesmo.
+    evento.tipo    Como "pedido.criado".
+    evento.pedido  Um dicionário com id, cliente, itens, cep, total (em centavos) e motivo.
+    evento.corpo   O mesmo pedido, num texto JSON.
+    evento.repete  A chave, se o evento veio de `anotada`. Senão, "".
+
+Para montar um evento, use Evento(id, corpo) ou novo_evento(tipo, pedido). Em Pedidos, a loja já usa
+o id de cada pedido como chave de `anotar`. O que você imprimir com `print` aparece no desenho do
+contraexemplo.
+"""
+
+from comum.banco import transacao
+from coreografia import Evento, novo_evento
+
+
+def processar_lote(servico, fila):
+    """Trata todos os eventos de um lote, do `receber` ao `ack`, e termina.
+
+    A loja chama esta função de novo sempre que há pelo menos um evento para receber.
+    """
+
+
+def responder(servico, evento):
+    """Devolve a resposta a um evento, que pode estar chegando pela primeira vez ou não.
+
+    A loja não chama esta função. Ela é para o seu `processar_lote` usar.
+    """

@@ -1,0 +1,141 @@
+"""Verifica a 2PC ou a saga que você escreveu, ou as de uma turma inteira.
+
+Comece copiando minha_2pc.py ou minha_saga.py, de tests/aula. Cada arquivo
+recebe sim, não ou inconclusivo. O status é 0 se todos recebem sim, 2 se não
+há o que verificar e 1 nos outros casos.
+
+Isto não é uma sandbox: os arquivos rodam com os seus direitos e podem fazer
+tudo o que você pode. E a solução da loja é pública, neste repositório.
+"""
+
+import csv
+import os
+import sys
+from argparse import ArgumentParser, RawDescriptionHelpFormatter
+from collections import Counter
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from pathlib import Path
+
+import caminhos  # noqa: F401
+from comum.terminal import configurar_terminal, dizer, sair_com_erro
+from verificador.correcao import Resultado
+from verificador.isolamento import corrigir_isolado
+from verificador.narracao import numa_linha
+
+CORES = {"sim": "verde", "não": "vermelho", "inconclusivo": "forte"}
+
+
+def main() -> int:
+    """Verifica o que a linha de comando pede e devolve o status de saída."""
+    configurar_terminal()
+    parser = ArgumentParser(description=__doc__, formatter_class=RawDescriptionHelpFormatter)
+    parser.add_argument("alvos", metavar="ARQUIVO|PASTA", nargs="+", type=Path)
+    parser.add_argument("--csv", metavar="F", type=Path, help="grava os vereditos numa planilha")
+    opcoes = parser.parse_args()
+
+    entregas = {}
+    faltou_algo = False
+    for arquivo, nome in nomear(opcoes.alvos).items():
+        if not os.path.isfile(arquivo):
+            dizer(f"{nome}  ignorado: não existe ou não consigo abrir")
+            faltou_algo = True
+        elif arquivo.suffix.lower() != ".py":
+            dizer(f"{nome}  ignorado: o nome não termina em .py")
+        else:
+            entregas[arquivo] = nome
+    if not entregas:
+        sair_com_erro("nenhum arquivo .py para verificar")
+
+    um_arquivo_so = len(opcoes.alvos) == 1 and opcoes.alvos[0].is_file()
+    resultados: dict[str, Resultado] = {}
+    if opcoes.csv:
+        gravar_planilha(opcoes.csv, resultados)  # se não der, é melhor saber antes de esperar
+    for nome, resultado in corrigir_todas(entregas):
+        if um_arquivo_so and resultado.detalhes:
+            dizer("\n".join(resultado.detalhes))
+        motivo = f": {resultado.motivo}" if resultado.motivo else ""
+        dizer(f"{nome}  {resultado.veredito}{motivo}", CORES[resultado.veredito])
+        resultados[nome] = resultado
+    if opcoes.csv:
+        gravar_planilha(opcoes.csv, resultados)
+    vereditos = {resultado.veredito for resultado in resultados.values()}
+    return 0 if vereditos == {"sim"} and not faltou_algo else 1
+
+
+def nomear(alvos: list[Path]) -> dict[Path, str]:
+    """Devolve {arquivo: o caminho dele abaixo da pasta dada}. Se dois coincidem, o caminho todo."""
+    nomes: dict[Path, Path] = {}
+    for alvo in alvos:
+        if os.path.isdir(alvo):
+            nomes |= {arquivo: arquivo.relative_to(alvo) for arquivo in percorrer(alvo)}
+        else:
+            nomes[alvo] = Path(alvo.name)
+    vezes = Counter(nomes.values())
+    return {
+        arquivo: numa_linha((nome if vezes[nome] == 1 else arquivo).as_posix())
+        for arquivo, nome in nomes.items()
+    }
+
+
+def percorrer(pasta: Path) -> Iterator[Path]:
+    """Devolve os arquivos visíveis, até o fundo, e as pastas em que não dá para entrar."""
+    try:
+        itens = sorted(pasta.iterdir())
+    except OSError:
+        yield pasta
+        return
+    for item in itens:
+        if item.name.startswith(".") or item.name == "__pycache__":
+            continue
+        if os.path.isdir(item) and not item.is_symlink():
+            yield from percorrer(item)
+        else:
+            yield item
+
+
+def corrigir_todas(entregas: dict[Path, str]) -> Iterator[tuple[str, Resultado]]:
+    """Usa todos os núcleos e devolve (nome, resultado) à medida que as correções terminam.
+
+    Um arquivo sem nenhuma das funções fica para o fim, quando já sabemos se outro o importa.
+    """
+    sem_funcoes = {}
+    auxiliares = set()
+    with ThreadPoolExecutor(os.cpu_count()) as executor:
+        correcoes = {executor.submit(corrigir_isolado, arquivo): arquivo for arquivo in entregas}
+        for correcao in as_completed(correcoes):
+            arquivo, resultado = correcoes[correcao], correcao.result()
+            auxiliares |= {Path(caminho).resolve() for caminho in resultado.auxiliares}
+            if resultado.sem_funcoes:
+                sem_funcoes[arquivo] = resultado
+            else:
+                yield entregas[arquivo], resultado
+    for arquivo, resultado in sem_funcoes.items():
+        if arquivo.resolve() in auxiliares:
+            dizer(f"{entregas[arquivo]}  ignorado: é um módulo auxiliar de outro arquivo")
+        else:
+            yield entregas[arquivo], resultado
+
+
+def gravar_planilha(arquivo: Path, resultados: dict[str, Resultado]) -> None:
+    """Grava o CSV, em ordem alfabética. Encerra o programa se o sistema não deixa."""
+    try:
+        # Sem a marca do utf-8-sig (BOM), o Excel erra os acentos.
+        with open(arquivo, "w", encoding="utf-8-sig", newline="") as saida:
+            planilha = csv.writer(saida)
+            planilha.writerow(["arquivo", "veredito", "falhas", "motivo"])
+            for nome, resultado in sorted(resultados.items()):
+                motivo = sem_formula(resultado.motivo)
+                planilha.writerow([sem_formula(nome), resultado.veredito, resultado.falhas, motivo])
+    except OSError as erro:
+        sair_com_erro(f"--csv: não consigo gravar {arquivo} ({erro.strerror})")
+
+
+def sem_formula(texto: str) -> str:
+    """Devolve o texto de um jeito que nenhuma planilha toma por fórmula."""
+    texto = texto.replace(";", ",")  # no Excel em português, o ; começaria outra célula
+    return f"'{texto}" if texto.lstrip().startswith(("=", "+", "-", "@")) else texto
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,183 @@
+"""As provas pelas quais uma entrega passa, e o veredito. Só há `sim` se todas chegam ao fim."""
+
+import linecache
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from textwrap import wrap
+from typing import Any, Literal
+
+from comum.terminal import LARGURA, abreviar
+from verificador import narracao, vida_unica
+from verificador.busca import Desfecho, apurar, explorar
+from verificador.casos import (
+    CANECAS_DA_CARLA,
+    OS_QUATRO,
+    SEM_ENTREGA,
+    SEM_SALDO,
+    SUCESSO,
+    ULTIMOS_NOTEBOOKS,
+    numerar,
+)
+from verificador.entrega import CodigoDoAluno, Entrega
+from verificador.historia import Acao, Falha, Historia
+from verificador.modelo import Modelo
+from verificador.modelo_2pc import Modelo2PC
+from verificador.modelo_saga import ModeloSaga
+from verificador.programa import Codigo
+
+# Os limites de cada prova são contagens, para que uma máquina ocupada não mude nenhuma nota.
+MAX_ESTADOS = 100_000
+MAX_VIDAS = 20_000
+MAX_FALHAS = 2
+
+CINCO_PEDIDOS = numerar([*OS_QUATRO, SUCESSO])
+
+
+@dataclass
+class Resultado:
+    """O que a correção diz de um arquivo."""
+
+    veredito: Literal["sim", "não", "inconclusivo"]
+    motivo: str = ""
+    falhas: int | None = None  # as do contraexemplo, se há um
+    detalhes: list[str] = field(default_factory=list)  # o desenho, ou o que foi tentado
+    sem_funcoes: bool = False  # se nenhuma das quatro apareceu; pode ser um módulo auxiliar
+    auxiliares: list[str] = field(default_factory=list)  # os caminhos dos que ele importou
+
+
+class Prova:
+    """As histórias de um modelo, das que têm menos falhas às que têm mais. Por padrão, todas."""
+
+    def __init__(self, modelo: Modelo[Any], historias: Iterator[Historia[Any]] | None = None):
+        self.modelo = modelo
+        self.exaustiva = historias is None
+        self.historias = historias or explorar(modelo)
+        self.vistas = 0
+        self.vidas = 0
+        self.terminou = False
+        self._adiada: Historia[Any] | None = None
+
+    def avancar(self, max_falhas: int, entrega: Entrega) -> Historia[Any] | None:
+        """Vê as histórias com até `max_falhas` falhas. Devolve um contraexemplo, ou None."""
+        while self.vistas < MAX_ESTADOS and self.vidas < MAX_VIDAS:
+            vidas_antes = entrega.vidas
+            historia = self._adiada or next(self.historias, None)
+            self.vidas += entrega.vidas - vidas_antes
+            self._adiada = None
+            if historia is None:
+                self.terminou = True
+                break
+            if len(historia.falhas) > max_falhas:
+                self._adiada = historia
+                break
+            if historia.violacao:
+                return historia
+            self.vistas += 1
+        return None
+
+
+def provas_da_2pc(codigo: Codigo) -> list[Prova]:
+    """Devolve as provas de `conduzir` e `recuperar`, das mais curtas às mais longas."""
+    em_duvida = [SUCESSO, CANECAS_DA_CARLA._replace(id="p-10")]  # um id que começa com o outro
+    pares = [[SUCESSO, SUCESSO], [SUCESSO, SEM_SALDO], [SEM_ENTREGA, SUCESSO]]
+    return [
+        *(Prova(Modelo2PC(codigo, [caso], MAX_FALHAS)) for caso in OS_QUATRO),
+        *(Prova(Modelo2PC(codigo, numerar(par), max_falhas=1)) for par in pares),
+        Prova(Modelo2PC(codigo, em_duvida, MAX_FALHAS)),
+        Prova(Modelo2PC(codigo, numerar(CINCO_PEDIDOS * 5), max_falhas=0)),
+    ]
+
+
+def provas_da_saga(codigo: Codigo) -> list[Prova]:
+    """Devolve as provas de `processar_lote` e `responder`, das mais curtas às mais longas."""
+    pares = [numerar([SEM_ENTREGA, CANECAS_DA_CARLA]), ULTIMOS_NOTEBOOKS]
+    cinco = ModeloSaga(codigo, CINCO_PEDIDOS, max_falhas=1)
+    vinte = ModeloSaga(codigo, numerar(OS_QUATRO * 5), max_falhas=1)
+    lote_cheio = ModeloSaga(codigo, numerar(OS_QUATRO * 50), max_falhas=0)
+    return [
+        *(Prova(ModeloSaga(codigo, [caso], MAX_FALHAS)) for caso in OS_QUATRO),
+        *(Prova(ModeloSaga(codigo, par, max_falhas=1)) for par in pares),
+        Prova(cinco, vida_unica.com_cada_perda(cinco, juntos=False)),
+        Prova(cinco, vida_unica.com_cada_perda(cinco, juntos=True)),
+        Prova(vinte, vida_unica.com_cada_perda(vinte, juntos=True)),
+        Prova(lote_cheio, vida_unica.sem_falhas(lote_cheio, juntos=True)),
+    ]
+
+
+PROTOCOLOS = {
+    ("conduzir", "recuperar"): provas_da_2pc,
+    ("processar_lote", "responder"): provas_da_saga,
+}
+
+
+def corrigir(entrega: Entrega) -> Resultado:
+    """Carrega a entrega e julga cada protocolo que ela traz."""
+    codigo = CodigoDoAluno(entrega)
+    try:
+        with codigo.em_execucao():
+            modulo = entrega.importar()
+    except BaseException as excecao:
+        erro = codigo.descrever(excecao)
+        if isinstance(excecao, SyntaxError) and not erro.linha:
+            erro = erro._replace(mensagem=excecao.msg, linha=excecao.lineno or 0)
+        return Resultado("não", f"ao carregar, {narracao.explicar(erro)}.", sem_funcoes=True)
+    codigo.impresso()  # o que ele imprimiu agora não é de nenhuma história
+
+    provas = []
+    for nomes, criar_provas in PROTOCOLOS.items():
+        faltam = [nome for nome in nomes if not callable(getattr(modulo, nome, None))]
+        if len(faltam) == 1:
+            return Resultado("não", f"falta a função {faltam[0]}.")
+        if not faltam:
+            provas += criar_provas(CodigoDoAluno(entrega, nomes))
+    if not provas:
+        motivo = "faltam conduzir e recuperar, ou processar_lote e responder."
+        return Resultado("não", motivo, sem_funcoes=True)
+    return _aplicar(provas, entrega)
+
+
+def _aplicar(provas: list[Prova], entrega: Entrega) -> Resultado:
+    """Faz todas as provas sem falhas, depois todas com uma, e só então com duas."""
+    for falhas in range(MAX_FALHAS + 1):
+        for prova in provas:
+            contraexemplo = prova.avancar(falhas, entrega)
+            if contraexemplo:
+                desfecho = apurar(prova.modelo, contraexemplo)
+                detalhes = _detalhar(desfecho, prova.modelo, entrega)
+                return Resultado("não", narracao.resumir(desfecho), falhas, detalhes)
+    if all(prova.terminou for prova in provas):
+        return Resultado("sim", detalhes=_o_que_foi_tentado(provas))
+    vistas = sum(prova.vistas for prova in provas)
+    motivo = f"nada de errado em {vistas} estados, mas há mais do que consigo visitar."
+    return Resultado("inconclusivo", motivo)
+
+
+def _detalhar(desfecho: Desfecho, modelo: Modelo[Any], entrega: Entrega) -> list[str]:
+    """Os pedidos, o desenho, as frases e as linhas do arquivo que o desenho cita."""
+    casos = modelo.casos if desfecho.pedidos <= 2 else [desfecho.conta.caso]
+    pedidos = [f"{caso.id}: {caso.cliente.capitalize()} pede {caso.mercadoria}." for caso in casos]
+    if desfecho.pedidos > 2:
+        pedidos.append(f"É um de {desfecho.pedidos} pedidos, e nenhum programa morre.")
+    fim = narracao.contar(desfecho)
+    for numero in desfecho.historia.linhas_citadas:
+        texto = narracao.numa_linha(linecache.getline(str(entrega.arquivo), numero).strip())
+        fim.append(abreviar(f"A linha {numero} é: {texto}", LARGURA))
+    if entrega.variaveis_alteradas and desfecho.historia.mortes:
+        nomes = ", ".join(sorted(entrega.variaveis_alteradas))
+        fim.append(abreviar(f"Ao morrer, as variáveis somem: {nomes}.", LARGURA))
+    # A história de um pedido cabe numa tela de 24 linhas, sem contar o que o aluno imprimiu.
+    impressos = sum(passo.o_que is Acao.IMPRIME for passo in desfecho.historia.passos)
+    altura = 21 * len(casos) - len(fim) + min(impressos, 20)
+    return [*wrap(" ".join(pedidos), LARGURA), *narracao.desenhar(desfecho, altura), *fim]
+
+
+def _o_que_foi_tentado(provas: list[Prova]) -> list[str]:
+    totais: dict[tuple[str, str], int] = {}
+    for prova in provas:
+        pedidos = len(prova.modelo.casos)
+        quais = "cada cenário sozinho" if pedidos == 1 else f"{pedidos} pedidos"
+        falhas = ["sem falhas", "com até 1 falha", "com até 2 falhas"][prova.modelo.max_falhas or 0]
+        unidade = "estados" if prova.exaustiva else "histórias sem mortes"
+        chave = f"{prova.modelo.arquitetura}, {quais}, {falhas}", unidade
+        totais[chave] = totais.get(chave, 0) + prova.vistas
+    return [f"{situacao:48}{unidade}: {total}" for (situacao, unidade), total in totais.items()]
