@@ -1,131 +1,232 @@
-"""Confere um exercício: 2, 4, 5 ou 6. A última linha é sim ou não.
+"""Confere um exercício: 2, 4, 5 ou 6. A última linha começa com sim ou não.
 
 python tests/aula/conferir.py NÚMERO [RESPOSTA]
 """
 
-import json
+import os
 import shutil
-import sqlite3
 import subprocess
 import sys
+from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
-from unittest.mock import patch
+from tempfile import TemporaryDirectory
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "microsservicos"))
-
+import caminhos  # noqa: F401
 from comum.banco import abrir
-from degraus import ANA, contar
-from comum.terminal import DADOS, RAIZ, dizer, recusar
-from coreografia import EVENTOS, SERVICOS, Evento
-from desistir import desistencia
-from verificador.modelo_saga import EnsaioDaSaga, Fila
+from comum.terminal import DADOS, RAIZ, configurar_terminal, dizer, sair_com_erro
+from coreografia import EVENTOS, SERVICOS, Evento, novo_evento
+from desistir import DESISTIU, desistencia
 from servico import Servico, tabelas
+from servico_pedidos import registrar
+from validacao import conferir_servico
+from verificador import narracao
+from verificador.banco_em_memoria import Linha
+from verificador.busca import apurar, continuar, explorar
+from verificador.casos import CANECAS_DA_CARLA, OS_QUATRO, SEM_ENTREGA, SEM_SALDO, SUCESSO, numerar
+from verificador.historia import Historia
+from verificador.modelo_saga import Estado, ModeloSaga
+from verificador.programa import Codigo
+from verificador.servico_simulado import Efeito, Mensagem
 
-MORTE, PROVA = DADOS / "morte", DADOS / "prova"  # as pastas do exercício 2 e dos dois últimos
-
-
-def rodar(programa: str, *opcoes: str, dados: Path = PROVA) -> str:
-    """Roda um programa e devolve o que ele diz."""
-    return subprocess.run(
-        [sys.executable, RAIZ / programa, *opcoes, "--dados", dados],
-        stdout=subprocess.PIPE,
-        encoding="utf-8",
-    ).stdout
-
-
-def matar() -> None:
-    """Deixa em dados/morte o que sobra de uma morte em cada arquitetura."""
-    shutil.rmtree(MORTE, ignore_errors=True)
-    rodar("monolito/app.py", "--cair-em", "11", dados=MORTE)
-    rodar("microsservicos/servico_pedidos.py", "--so-enviar", "--pedidos", "2", dados=MORTE)
-    pedidos, estoque, pagamentos, *_ = [
-        Servico(
-            nome,
-            import_module(f"servico_{nome}").OUVE,
-            abrir(MORTE / "microsservicos" / f"{nome}.db", sql),
-        )
-        for nome, sql in tabelas().items()
-    ]
-    reservados = [estoque.responder(pedidos.anotada(id)) for id in ("p-1", "p-2")]
-    pagamentos.responder(reservados[0])  # e morre antes de publicar
+PRAZO = 90  # segundos para a loja de verdade atender quatro pedidos
+DA_LOJA = Codigo(Servico.processar_lote, Servico.responder)
 
 
-def com_desistencia(fila: Fila, eventos: list[Evento], publicar=Fila.publicar) -> None:
-    """Faz o papel de Fila.publicar e, com cada pedido novo, publica a desistência dele."""
-    publicar(fila, eventos + [desistencia(um) for um in eventos if um.tipo == "pedido.criado"])
-
-
-def mesma_loja() -> bool:
-    """Diz se as duas lojas, a partir do zero, terminam iguais com os quatro cenários."""
-    for programa, *opcoes in (("monolito/app.py",), ("orquestracao.py", "--ate-concluir")):
-        rodar(programa, "--limpar")
-        rodar(programa, "--cenario", "todos", *opcoes)
-    return rodar("monolito/app.py", "--estado") == rodar("orquestracao.py", "--estado")
-
-
-# --- os exercícios; o texto de cada função diz o que ela confere ---
-
-
-def quem_morreu(*resposta: str) -> bool:
-    """o número da linha e o serviço"""
-    return [palavra.lower() for palavra in resposta] == ["11", "pagamentos"]
-
-
-def cancelar_a_caminho() -> bool:
-    """o pedido termina dos dois jeitos, e nenhuma morte estraga nada"""
-    if "pedido.desistido" not in EVENTOS:
-        return False
-    ensaio, fins = EnsaioDaSaga([ANA]), set()
-    with patch.object(Fila, "publicar", com_desistencia):
-        for historia in ensaio.procurar():
-            if historia.quebrada:
-                contar(ensaio, historia)
-                return False
-            if historia.parada:
-                ((*_, estado, motivo),) = json.loads(historia.estado.bancos[0])["pedidos"]
-                fins.add(motivo or estado)
-    return fins == {"concluido", "o cliente desistiu"}
-
-
-def quinto_servico() -> bool:
-    """a saga termina como a 2PC, e só o pedido concluido deu pontos"""
-    return (
-        "fidelidade" in SERVICOS
-        and mesma_loja()
-        and [("p-1", "ana", 100)]
-        == sqlite3.connect(PROVA / "microsservicos" / "fidelidade.db")
-        .execute("SELECT * FROM pontos")
-        .fetchall()
-    )
-
-
-def com_quem_mande() -> bool:
-    """a saga termina como a 2PC, e os outros só falam com o orquestrador"""
-    return mesma_loja() and all(
-        ouvem == ["orquestrador"]
-        for quem, ouvem in EVENTOS.values()
-        if quem in ("estoque", "pagamentos", "envio")
-    )
+class RespostaErrada(Exception):
+    """O exercício ainda não está certo. O texto diz por quê."""
 
 
 def main() -> int:
-    """Devolve o status de saída."""
-    exercicios = {
-        "2": quem_morreu,
-        "4": cancelar_a_caminho,
-        "5": quinto_servico,
-        "6": com_quem_mande,
-    }
-    numero, *resposta = sys.argv[1:] or [""]
-    confere = exercicios.get(numero) or recusar(__doc__)
-    if sys.argv[1:] == ["2"]:
-        matar()
-        dizer("pronto: investigue dados/morte")
-        return 0
-    certo = confere(*resposta)
-    dizer("sim" if certo else f"não. O que conferi: {confere.__doc__}")
-    return 0 if certo else 1
+    """Confere o exercício da linha de comando e devolve o status de saída."""
+    configurar_terminal()
+    try:
+        match sys.argv[1:]:
+            case ["-h" | "--help"]:
+                dizer(__doc__)
+                return 0
+            case ["2"]:
+                preparar_mortes(DADOS / "morte")
+                dizer("pronto: investigue dados/morte")
+                return 0
+            case ["2", *resposta]:
+                conferir_quem_morreu(resposta)
+            case ["4"]:
+                conferir_desistencia()
+            case ["5"]:
+                conferir_fidelidade()
+            case ["6"]:
+                conferir_orquestrador()
+            case _:
+                sair_com_erro(__doc__)
+    except RespostaErrada as erro:
+        dizer(f"não: {erro}")
+        return 1
+    dizer("sim")
+    return 0
+
+
+# --- exercício 2 ---
+
+
+def preparar_mortes(dados: Path) -> None:
+    """Deixa na pasta o que sobra de uma morte em cada arquitetura."""
+    shutil.rmtree(dados, ignore_errors=True)
+    rodar(dados, "monolito/app.py", "--cair-em", "11")
+    servicos = {}
+    for nome, sql in tabelas().items():
+        banco = abrir(dados / "microsservicos" / f"{nome}.db", sql)
+        servicos[nome] = Servico(nome, import_module(f"servico_{nome}").OUVE, banco)
+    for caso in numerar([SUCESSO, SUCESSO]):
+        registrar(servicos["pedidos"], [caso.como_chega()])
+        reservado = servicos["estoque"].responder(novo_evento("pedido.criado", caso.com_total()))
+        if caso.id == "p-1":
+            servicos["pagamentos"].responder(reservado)  # e morre antes de publicar
+
+
+def conferir_quem_morreu(resposta: list[str]) -> None:
+    """Levanta RespostaErrada se o passo ou o serviço não são os de `preparar_mortes`."""
+    if [palavra.lower() for palavra in resposta] != ["11", "pagamentos"]:
+        raise RespostaErrada("o número do passo ou o serviço é outro.")
+
+
+# --- exercício 4 ---
+
+
+class SagaComDesistencia(ModeloSaga):
+    """O cliente desiste assim que p-1 sai, mas a desistência pode demorar quanto for."""
+
+    def _aplicar(self, estado: Estado, posicao: int, efeito: Efeito) -> Estado:
+        entram = list(efeito.entram)
+        for mensagem in efeito.entram:
+            if mensagem.id == "p-1:pedido.criado":
+                aviso = desistencia(Evento(mensagem.id, mensagem.corpo))
+                for ouvinte in EVENTOS[aviso.tipo].ouvintes:
+                    entram.append(Mensagem(ouvinte, aviso.id, aviso.corpo))
+        return super()._aplicar(estado, posicao, efeito._replace(entram=tuple(entram)))
+
+
+def conferir_desistencia() -> None:
+    """Levanta RespostaErrada se desistir antes do despacho não cancela, ou se algo dá errado."""
+    if "pedido.desistido" not in EVENTOS:
+        raise RespostaErrada("falta pedido.desistido na tabela EVENTOS.")
+    conferir_tabela()
+    modelo = SagaComDesistencia(DA_LOJA, [SUCESSO._replace(fim=None)], max_falhas=2)
+    for historia in historias_certas(modelo):
+        nas_filas = [Evento(id, corpo).tipo for _, id, corpo in historia.estado.mensagens]
+        so_falta_despachar = nas_filas == ["pagamento.aprovado"]
+        if so_falta_despachar and not historia.falhas:  # então a desistência já foi tratada
+            inteira = continuar(modelo, historia)
+            ((*_, estado, motivo),) = linhas(inteira, "pedidos", "pedidos")
+            if (estado, motivo) != ("cancelado", DESISTIU):
+                narracao.mostrar(apurar(modelo, inteira))
+                raise RespostaErrada(f'Ana desistiu a tempo, e o fim não foi "{DESISTIU}".')
+    for caso in SEM_SALDO, SEM_ENTREGA:
+        conferir_modelo(SagaComDesistencia(DA_LOJA, [caso], max_falhas=1))
+    for caso in OS_QUATRO:  # para quem não desiste, nada muda
+        conferir_modelo(ModeloSaga(DA_LOJA, [caso], max_falhas=1))
+    conferir_modelo(SagaComDesistencia(DA_LOJA, numerar([*modelo.casos, SUCESSO]), max_falhas=0))
+
+
+# --- exercício 5 ---
+
+
+def conferir_fidelidade() -> None:
+    """Levanta RespostaErrada se um pedido é concluído sem os pontos ou cancelado com eles."""
+    if "fidelidade" not in SERVICOS:
+        raise RespostaErrada("fidelidade não publica nada na tabela EVENTOS.")
+    conferir_tabela()
+    for caso in [*OS_QUATRO, CANECAS_DA_CARLA]:
+        modelo = ModeloSaga(DA_LOJA, [caso], max_falhas=1)
+        devidos = [(caso.id, caso.cliente, caso.com_total()["total"] // 100)]
+        for historia in historias_certas(modelo):
+            (conta,) = modelo.balanco(historia.estado).contas
+            pontos = linhas(historia, "fidelidade", "pontos")
+            if conta.estado == "concluido" and pontos != devidos:
+                narracao.mostrar(apurar(modelo, historia))
+                raise RespostaErrada(f"o pedido foi concluído, e pontos não tem {devidos[0]}.")
+            if conta.estado == "cancelado" and historia.parada and pontos:
+                narracao.mostrar(apurar(modelo, historia))
+                raise RespostaErrada("um pedido cancelado deu pontos.")
+    conferir_programas()
+
+
+# --- exercício 6 ---
+
+
+def conferir_orquestrador() -> None:
+    """Levanta RespostaErrada se dois serviços se falam diretamente, ou se a saga termina mal."""
+    for tipo, (publicador, ouvintes) in EVENTOS.items():
+        for ouvinte in ouvintes:
+            if "orquestrador" not in (publicador, ouvinte):
+                raise RespostaErrada(f"{tipo} vai de {publicador} a {ouvinte} sem o orquestrador.")
+    conferir_tabela()
+    for caso in OS_QUATRO:
+        conferir_modelo(ModeloSaga(DA_LOJA, [caso], max_falhas=1))
+    conferir_programas()
+
+
+# --- o que os três têm em comum ---
+
+
+def conferir_tabela() -> None:
+    """Levanta RespostaErrada se falta um serviço ou se o OUVE de um discorda da tabela."""
+    for nome in SERVICOS:
+        if not (RAIZ / f"microsservicos/servico_{nome}.py").exists():
+            raise RespostaErrada(f"falta microsservicos/servico_{nome}.py.")
+        try:
+            conferir_servico(nome, import_module(f"servico_{nome}").OUVE)
+        except SystemExit:
+            raise RespostaErrada("um serviço e a tabela EVENTOS discordam.") from None
+
+
+def historias_certas(modelo: ModeloSaga) -> Iterator[Historia[Estado]]:
+    """Devolve as histórias do modelo. Num contraexemplo, desenha-o e levanta RespostaErrada."""
+    for historia in explorar(modelo):
+        if historia.violacao:
+            desfecho = apurar(modelo, historia)
+            dizer("\n".join(narracao.desenhar(desfecho)))
+            raise RespostaErrada(narracao.resumir(desfecho))
+        yield historia
+
+
+def conferir_modelo(modelo: ModeloSaga) -> None:
+    """Levanta RespostaErrada se o modelo tem um contraexemplo."""
+    for _ in historias_certas(modelo):
+        pass
+
+
+def linhas(historia: Historia[Estado], servico: str, tabela: str) -> list[Linha]:
+    """Devolve as linhas de uma tabela no fim da história, sem o rowid."""
+    banco = historia.estado.processos[SERVICOS.index(servico)].gravado
+    return [linha[1:] for linha in banco.tabelas.get(tabela, ())]
+
+
+def conferir_programas() -> None:
+    """Roda os quatro cenários nas duas lojas de verdade. Se diferem, levanta RespostaErrada."""
+    dizer("O verificador não achou nada. Agora, os programas de verdade, com o RabbitMQ…")
+    with TemporaryDirectory(ignore_cleanup_errors=True) as pasta:
+        dados = Path(pasta)
+        rodar(dados, "monolito/app.py", "--cenario", "todos")
+        tela = rodar(dados, "orquestracao.py", "--cenario", "todos", "--ate-concluir")
+        do_monolito = rodar(dados, "monolito/app.py", "--estado")
+        if rodar(dados, "orquestracao.py", "--estado") != do_monolito:
+            dizer(tela)
+            raise RespostaErrada("com --cenario todos, a saga não termina como a 2PC.")
+
+
+def rodar(dados: Path, programa: str, *opcoes: str) -> str:
+    """Roda um programa da loja e devolve a tela. Depois do PRAZO, levanta RespostaErrada."""
+    try:
+        return subprocess.run(
+            [sys.executable, RAIZ / programa, *opcoes, "--dados", dados],
+            stdout=subprocess.PIPE,
+            encoding="utf-8",
+            env={**os.environ, "LOJA": ""},
+            timeout=PRAZO,
+        ).stdout
+    except subprocess.TimeoutExpired:
+        raise RespostaErrada(f"{programa} não terminou em {PRAZO} s. Rode-o e veja.") from None
 
 
 if __name__ == "__main__":

@@ -1,35 +1,56 @@
-"""O cliente desiste de um pedido a caminho, por exemplo `python tests/aula/desistir.py p-1`.
+"""O cliente desiste de um pedido a caminho. Só funciona com o exercício 4 feito."""
 
-Só funciona com o exercício 4 feito.
-"""
-
-import json
-import sys
-from pathlib import Path
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "microsservicos"))
-
-from comum.banco import abrir, nome_da_loja
-from comum.terminal import DADOS, dizer
-from coreografia import Evento
+import caminhos  # noqa: F401
+from comum.banco import ler_todos
+from comum.opcoes import LinhaDeComando
+from comum.terminal import configurar_terminal, dizer, sair_com_erro
+from comum.travas import nome_da_loja
+from coreografia import EVENTOS, Evento, novo_evento
 from diagrama_saga import setas
-from pika import BasicProperties
-from rabbitmq import conectar
-from servico import Servico, tabelas
+from rastro import resposta_de
+from servico import tabelas
+
+DESISTIU = "o cliente desistiu"
 
 
 def desistencia(criado: Evento) -> Evento:
-    """O que o cliente publica. criado: o evento que abriu o pedido dele."""
-    pedido = {**criado.pedido, "motivo": "o cliente desistiu"}
-    return Evento(f"{pedido['id']}:pedido.desistido", json.dumps(pedido))
+    """Devolve o evento que o cliente publica. criado: o evento que abriu o pedido dele."""
+    return novo_evento("pedido.desistido", {**criado.pedido, "motivo": DESISTIU})
+
+
+def publicar(loja: str, evento: Evento) -> None:
+    """Publica o evento no exchange da loja. Encerra o programa se o RabbitMQ não deixa."""
+    from conexao import ErroDoRabbitMQ, conectar, explicar  # conferir.py 4 não precisa do pika
+
+    from pika import BasicProperties
+
+    try:
+        conexao, _ = conectar()
+        with conexao:
+            canal = conexao.channel()
+            canal.exchange_declare(loja, passive=True)  # só confere se ele existe
+            dizer(setas(evento))
+            canal.basic_publish(
+                loja, evento.tipo, evento.corpo, BasicProperties(message_id=evento.id)
+            )
+    except ErroDoRabbitMQ as erro:
+        sair_com_erro(f"não publiquei ({explicar(erro)}). A loja está rodando?")
+
+
+def main() -> None:
+    """Publica a desistência do pedido da linha de comando."""
+    configurar_terminal()
+    parser = LinhaDeComando(__doc__)
+    parser.add_argument("id", metavar="ID", help="o id do pedido, como p-1")
+    opcoes = parser.parse_args()
+    if "pedido.desistido" not in EVENTOS:
+        sair_com_erro("falta pedido.desistido na tabela EVENTOS. Faça antes o exercício 4")
+    pasta = opcoes.dados / "microsservicos"
+    criado = resposta_de(ler_todos(pasta, tabelas()), "pedidos", opcoes.id)
+    if not criado:
+        sair_com_erro(f"a loja não tem o pedido {opcoes.id}. Use um id que aparece no desenho")
+    publicar(nome_da_loja(pasta), desistencia(criado))
 
 
 if __name__ == "__main__":
-    pasta = DADOS / "microsservicos"
-    pedidos = Servico("pedidos", {}, abrir(pasta / "pedidos.db", tabelas()["pedidos"]))
-    evento = desistencia(pedidos.anotada(sys.argv[1]))
-    dizer(setas(evento))
-    with conectar()[0] as conexao:
-        conexao.channel().basic_publish(
-            nome_da_loja(pasta), evento.tipo, evento.corpo, BasicProperties(message_id=evento.id)
-        )
+    main()

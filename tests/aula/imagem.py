@@ -14,20 +14,21 @@ CORES = {"": "#c9d1d9", "0": "#c9d1d9", "1": "#ffffff", "32": "#7ee787", "1;31":
 MORTE, VOLTA = "python monolito/app.py --cair-em 9", "python monolito/app.py --recuperar"
 
 
-def filmar(comando: str, *falas: tuple[str, str]) -> list[str]:
-    """O que aparece num terminal. falas: (o que esperar, o que digitar depois)."""
-    visto, faltam = b"", list(falas)
+def capturar(comando: str, *roteiro: tuple[str, str]) -> list[str]:
+    """Devolve as linhas do terminal. roteiro: (o que esperar, o que digitar depois)."""
+    tela = bytearray()
+    faltam = list(roteiro)
 
-    def ler(camera: int) -> bytes:
-        nonlocal visto
-        novo = os.read(camera, 4096)
-        visto += novo
-        if faltam and re.search(faltam[0][0], visto.decode("utf-8", "ignore"), re.S):
-            os.write(camera, faltam.pop(0)[1].encode())
-        return novo
+    def ler(terminal: int) -> bytes:
+        trecho = os.read(terminal, 4096)
+        tela.extend(trecho)
+        if faltam and re.search(faltam[0][0], tela.decode("utf-8", "ignore"), re.S):
+            _, teclas = faltam.pop(0)
+            os.write(terminal, teclas.encode())
+        return trecho
 
     pty.spawn(["sh", "-c", comando], ler)
-    return visto.decode("utf-8").splitlines()
+    return tela.decode("utf-8").splitlines()
 
 
 def gravar(nome: str, linhas: list[str]) -> None:
@@ -53,13 +54,13 @@ def gravar(nome: str, linhas: list[str]) -> None:
 
 
 if __name__ == "__main__":
-    gravar("2pc", [MORTE, *filmar(MORTE), VOLTA, *filmar(VOLTA)])
+    gravar("2pc", [MORTE, *capturar(MORTE), VOLTA, *capturar(VOLTA)])
     saga = "\n".join(
-        filmar(
+        capturar(
             "python orquestracao.py --sem-pedido",
             ("(ouvindo a fila.*){4}", "envio-recusado\n"),
             ("pedido.cancelado", "veredito\n"),
             ("Veredito", "\x03"),
         )
     )
-    gravar("saga", re.search("^envio-recusado\n.*?Veredito.*?$", saga, re.M | re.S)[0].split("\n"))
+    gravar("saga", re.findall("^envio-recusado\n.*?Veredito.*?$", saga, re.M | re.S)[0].split("\n"))

@@ -3,30 +3,31 @@
 Mate o verdadeiro e rode este. Antes de publicar, ele espera um Enter.
 """
 
-import sys
-from pathlib import Path
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "microsservicos"))
-
-from comum.pedido import Opcoes
-from coreografia import Evento
-from consumidor import abrir_servico, viver
+import caminhos  # noqa: F401
+from comum.opcoes import LinhaDeComando
+from comum.terminal import configurar_terminal
+from consumidor import abrir_servico, consumir
+from coreografia import novo_evento
+from servico import FilaDeEventos, Servico
 from servico_estoque import OUVE, TABELAS
 
 TIRAR = "UPDATE produtos SET quantidade = quantidade - :quantidade WHERE produto = :produto"
 
 
-def atender(servico, fila):
-    for evento in fila.receber():
-        id = evento.pedido["id"]
-        servico.banco.executemany(TIRAR, evento.pedido["itens"])
-        input(f"{id}: tirei da prateleira, e ninguém sabe")
-        fila.publicar([Evento(f"{id}:estoque.reservado", evento.corpo)])
-        fila.ack([evento])
+class EstoqueIngenuo(Servico):
+    """Um serviço que não anota o que já fez."""
+
+    def processar_lote(self, fila: FilaDeEventos) -> None:
+        """Trabalha, publica e dá o ack."""
+        for evento in fila.receber():
+            self.banco.executemany(TIRAR, evento.pedido["itens"])
+            input(f"{evento.id_do_pedido}: tirei da prateleira, e ninguém sabe")
+            fila.publicar([novo_evento("estoque.reservado", evento.pedido)])
+            fila.ack([evento])
 
 
 if __name__ == "__main__":
-    escolha = Opcoes(__doc__, com_passo=True).parse_args()
-    servico = abrir_servico("estoque", TABELAS, OUVE, escolha)
-    servico.processar_lote = lambda fila: atender(servico, fila)
-    viver(servico, escolha)
+    configurar_terminal()
+    opcoes = LinhaDeComando(__doc__, com_passo=True).parse_args()
+    banco = abrir_servico("estoque", TABELAS, OUVE, opcoes).banco
+    consumir(EstoqueIngenuo("estoque", OUVE, banco), opcoes)

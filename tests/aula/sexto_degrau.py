@@ -11,7 +11,6 @@ from degraus import mostrar_titulo, perguntar
 from verificador import narracao
 from verificador.busca import Desfecho, apurar, mais_simples
 from verificador.casos import CANECAS_DA_ANA, SEM_ENTREGA, SEM_ESTOQUE, SEM_SALDO
-from verificador.historia import Acao, Falha
 from verificador.modelo import Modelo
 from verificador.mutacao import Fonte
 from verificador.programa import Codigo
