@@ -1,0 +1,202 @@
+"""Qual é mais rápida? Mede os pedidos por segundo das duas lojas, cada uma com a sua referência.
+
+A referência é o trabalho que a arquitetura não tem como evitar. Na 2PC, são cinco gravações
+forçadas por pedido. Na saga, são os mesmos eventos nas mesmas filas, sem nenhum banco de dados.
+O tempo de iniciar os programas fica de fora.
+"""
+
+import os
+import sys
+import threading
+import time
+from argparse import ArgumentParser
+from collections.abc import Callable
+from contextlib import ExitStack, closing
+from pathlib import Path
+from subprocess import PIPE, STDOUT, Popen
+from tempfile import TemporaryDirectory
+from typing import Any
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "microsservicos"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "monolito"))
+
+import app
+from comum.banco import Banco, abrir, ler_todos
+from comum.invariantes import violacoes
+from comum.opcoes import positivo
+from comum.terminal import RAIZ, configurar_terminal, dizer, ouvir_entrada
+from conexao import conectar
+from coreografia import SERVICOS, Evento, novo_evento
+from fila import Fila
+from rabbitmq import apagar_filas
+from servico import Servico, tabelas
+from servico_pedidos import OUVE, registrar
+from verificador.casos import SUCESSO, numerar
+
+RESPOSTAS = {  # o que cada serviço publica quando tudo dá certo
+    "estoque": "estoque.reservado",
+    "pagamentos": "pagamento.aprovado",
+    "envio": "envio.despachado",
+    "pedidos": "pedido.concluido",
+}
+
+
+def main() -> None:
+    """Faz as quatro medidas e mostra a tabela."""
+    configurar_terminal()
+    parser = ArgumentParser(description=__doc__)
+    parser.add_argument("--pedidos", metavar="N", type=positivo, default=4000, help="padrão: 4000")
+    pedidos = parser.parse_args().pedidos
+    with TemporaryDirectory(ignore_cleanup_errors=True) as pasta:
+        dados = Path(pasta)
+        segundos = {"2PC": (medir_2pc(dados, pedidos), medir_disco(dados, pedidos))}
+        with Programas(dados / "rabbitmq.txt") as rabbitmq:
+            rabbitmq.iniciar("microsservicos/rabbitmq.py")
+            rabbitmq.esperar(lambda: "pronto" in rabbitmq.tela or "usando" in rabbitmq.tela)
+            segundos["saga"] = medir_saga(dados, pedidos), medir_filas(dados, pedidos)
+    dizer(f"{f'{pedidos} pedidos':16}{'pedidos/s':>10}{'referência':>12}{'razão':>8}", "forte")
+    for nome, (da_loja, da_referencia) in segundos.items():
+        razao = f"{da_referencia / da_loja:.2f}".replace(".", ",")
+        dizer(f"{nome:16}{pedidos / da_loja:10.0f}{pedidos / da_referencia:12.0f}{razao:>8}")
+    dizer("Referências: cinco gravações forçadas (2PC); as mesmas filas, sem banco (saga).")
+
+
+def medir_2pc(dados: Path, pedidos: int) -> float:
+    """Devolve os segundos que monolito/app.py leva do fim da recuperação ao último pedido."""
+    comando = [sys.executable, "monolito/app.py", f"--dados={dados}", f"--pedidos={pedidos}"]
+    with closing(abastecer(dados / "monolito", app.TABELAS)) as bancos:
+        with Popen(comando, cwd=RAIZ, stdout=PIPE) as monolito:
+            assert monolito.stdout
+            instantes = [time.perf_counter() for _ in monolito.stdout]
+        conferir(bancos, pedidos)
+    return instantes[-3] - instantes[0]  # as duas últimas linhas são o resumo e o veredito
+
+
+def medir_disco(dados: Path, pedidos: int) -> float:
+    """Devolve os segundos de cinco gravações forçadas por pedido, cada uma num arquivo."""
+    with ExitStack() as abertos:
+        arquivos = [abertos.enter_context(open(dados / f"{n}.log", "wb", 0)) for n in range(5)]
+        inicio = time.perf_counter()
+        for arquivo in arquivos * pedidos:
+            arquivo.write(b"p-1 CONFIRMAR\n")
+            os.fsync(arquivo.fileno())
+        return time.perf_counter() - inicio
+
+
+def medir_saga(dados: Path, pedidos: int) -> float:
+    """Devolve os segundos para gravar os pedidos e para os quatro serviços concluírem todos."""
+    pasta = dados / "microsservicos"
+    pedidos_novos = [SUCESSO._replace(id=f"p-{n}").como_chega() for n in range(pedidos)]
+    pendente = "SELECT 1 FROM pedidos WHERE estado = 'pendente' ORDER BY rowid DESC LIMIT 1"
+    with closing(abastecer(pasta, tabelas())) as bancos, Programas(dados / "saga.txt") as servicos:
+        for nome in SERVICOS:
+            opcoes = ["--sem-pedido"] if nome == "pedidos" else []
+            servicos.iniciar(f"microsservicos/servico_{nome}.py", f"--dados={dados}", *opcoes)
+        servicos.esperar(lambda: servicos.tela.count("ouvindo a fila") >= len(SERVICOS))
+        with closing(abrir(pasta / "pedidos.db", tabelas()["pedidos"])) as banco:
+            inicio = time.perf_counter()
+            registrar(Servico("pedidos", OUVE, banco), pedidos_novos)
+        servicos.esperar(lambda: not bancos.execute(pendente).fetchall(), prazo=60 + pedidos / 10)
+        segundos = time.perf_counter() - inicio
+        conferir(bancos, pedidos)
+    return segundos
+
+
+def medir_filas(dados: Path, pedidos: int) -> float:
+    """Devolve os segundos de quatro processos que só repassam os eventos. Este faz o de Pedidos."""
+    loja = f"referencia-{os.urandom(3).hex()}"
+    eventos = [
+        novo_evento("pedido.criado", caso.com_total()) for caso in numerar([SUCESSO] * pedidos)
+    ]
+    conexao, _ = conectar()
+    with conexao, Programas(dados / "filas.txt") as outros:
+        fila = FilaQueRepassa(conexao, loja, "pedidos")
+        for nome in "estoque", "pagamentos", "envio":
+            outros.iniciar("-c", f"import desempenho; desempenho.servir({loja!r}, {nome!r})")
+        outros.esperar(lambda: outros.tela.count("pronto") == 3)
+        inicio = time.perf_counter()
+        fila.publicar(eventos)
+        concluidos = 0
+        while concluidos < pedidos:
+            concluidos += fila.repassar()
+        segundos = time.perf_counter() - inicio
+    apagar_filas(loja)
+    return segundos
+
+
+class FilaQueRepassa(Fila):
+    """A fila da loja, sem ler nem conferir o corpo de nenhum evento."""
+
+    def _ao_chegar(self, canal: Any, entrega: Any, propriedades: Any, corpo: bytes) -> None:
+        id = f"{propriedades.correlation_id}:{RESPOSTAS[self.servico]}"
+        self.entregues.put(Evento(id, corpo.decode(), delivery_tag=entrega.delivery_tag))
+        self.chegou_algum.set()
+
+    def repassar(self) -> int:
+        """Repassa um lote, se houver, e devolve quantos eventos ele tinha."""
+        if not self.esperar():
+            return 0
+        eventos = self.receber()
+        self.publicar(eventos)
+        self.ack(eventos)
+        return len(eventos)
+
+
+def servir(loja: str, nome: str) -> None:
+    """Repassa os eventos de um serviço, até a entrada padrão acabar."""
+    ouvir_entrada(threading.Event())
+    fila = FilaQueRepassa(conectar()[0], loja, nome)
+    dizer("pronto")
+    while True:
+        fila.repassar()
+
+
+def abastecer(pasta: Path, esquemas: dict[str, str]) -> Banco:
+    """Cria os bancos, com estoque e saldo de sobra, e devolve a conexão que lê todos."""
+    bancos = ler_todos(pasta, esquemas)
+    bancos.execute("UPDATE produtos SET inicial = 1e9, quantidade = 1e9")
+    bancos.execute("UPDATE clientes SET inicial = 1e14, saldo = 1e14")
+    return bancos
+
+
+def conferir(bancos: Banco, pedidos: int) -> None:
+    """Encerra o programa, sem mostrar nenhuma medida, se a loja errou."""
+    concluidos = bancos.execute("SELECT count(*) FROM pedidos WHERE estado = 'concluido'")
+    if concluidos.fetchone() != (pedidos,) or violacoes(bancos):
+        sys.exit("o veredito falhou ou nem todos os pedidos foram concluídos, então não há medida")
+
+
+class Programas(ExitStack):
+    """Programas que escrevem no mesmo arquivo e morrem no fim do `with`, como os do lançador."""
+
+    def __init__(self, saida: Path):
+        super().__init__()
+        self.saida = self.enter_context(open(saida, "ab"))
+        self.processos: list[Popen[bytes]] = []
+
+    @property
+    def tela(self) -> str:
+        """O que eles já escreveram."""
+        return Path(self.saida.name).read_text("utf-8", errors="replace")
+
+    def iniciar(self, *argumentos: str) -> None:
+        """Inicia um Python com estes argumentos, na pasta do projeto."""
+        ambiente = {**os.environ, "DO_LANCADOR": "sim", "LOJA": "", "PYTHONPATH": "tests"}
+        comando = [sys.executable, *argumentos]
+        processo = Popen(
+            comando, cwd=RAIZ, env=ambiente, stdin=PIPE, stdout=self.saida, stderr=STDOUT
+        )
+        self.processos.append(self.enter_context(processo))
+
+    def esperar(self, condicao: Callable[[], bool], prazo: float = 60) -> None:
+        """Espera a condição. Se um deles morre ou o prazo, em segundos, acaba, encerra tudo."""
+        limite = time.monotonic() + prazo
+        while not condicao():
+            morreu = any(processo.poll() is not None for processo in self.processos)
+            if morreu or time.monotonic() > limite:
+                sys.exit(f"{self.tela[-2000:]}a loja parou, então não há medida")
+            time.sleep(0.02)
+
+
+if __name__ == "__main__":
+    main()
