@@ -1,9 +1,10 @@
-# Roda os testes a cada push, com o comando do README. Quem escreveu este arquivo não teve como
-# testá-lo: se a primeira rodada falhar, desconfie primeiro dele.
+# Este arquivo passou pelo actionlint, mas ninguém o viu rodar no GitHub ainda.
 name: testes
-on: push
+on: [push, pull_request]
+permissions:
+  contents: read
 jobs:
-  testes:
+  tudo:
     strategy:
       fail-fast: false
       matrix:
@@ -15,3 +16,17 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: bash .ci/run
+  unidade:
+    strategy:
+      fail-fast: false
+      matrix:
+        sistema: [windows-latest, macos-latest]
+        python: ["3.10", "3.x"]
+    runs-on: ${{ matrix.sistema }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-python@v5
+        with:
+          python-version: ${{ matrix.python }}
+      - run: python -m pip install -r requirements.txt
+      - run: python -m pytest tests/unidade
