@@ -37,7 +37,7 @@ def conferir_resposta(servico: str, evento: Evento, resposta: object) -> None:
         raise ValueError(
             f"a resposta a {evento.tipo} foi {resposta!r:.60}. Devolva: return EVENTO, pedido. "
             f"O evento precisa ser de {servico} e estar abaixo de {evento.tipo} na tabela EVENTOS: "
-            + ", ".join([*possiveis, "ou um novo"])
+            + " ou ".join([*possiveis, "um evento novo"])
         )
     _, pedido = resposta
     conferir_total_e_motivo(pedido)

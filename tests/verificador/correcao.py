@@ -19,7 +19,7 @@ from verificador.casos import (
     numerar,
 )
 from verificador.entrega import CodigoDoAluno, Entrega
-from verificador.historia import Acao, Falha, Historia
+from verificador.historia import Acao, Historia
 from verificador.modelo import Modelo
 from verificador.modelo_2pc import Modelo2PC
 from verificador.modelo_saga import ModeloSaga

@@ -1,0 +1,86 @@
+"""As opções, o Python e o console de quem usa: o que não serve vira uma linha, com status 2."""
+
+import re
+
+import pytest
+
+from apoio import ESTOQUE, LANCADOR, MONOLITO, PEDIDOS, RABBITMQ, longo, so_unix
+
+DE_PEDIDOS = "--passo --cenario --cliente --produto --quantidade --cep --pedidos --arquivo --id"
+DA_2PC = "--recuperar --sem-recuperar --em-duvida --cair-em --fora-do-ar"
+OPCOES = {  # além de --dados
+    MONOLITO: f"{DE_PEDIDOS} --estado --limpar {DA_2PC}",
+    LANCADOR: f"{DE_PEDIDOS} --estado --limpar --sem-pedido --ate-concluir",
+    PEDIDOS: f"{DE_PEDIDOS} --sem-pedido --so-enviar",
+    ESTOQUE: "--passo",
+    RABBITMQ: "",
+    "microsservicos/rastro.py": "",
+}
+CONSOLE_DE_UM_EDITOR = """
+import sys
+class Console:
+    write, flush = sys.stdout.write, sys.stdout.flush
+    def isatty(self): return True
+sys.stdout = sys.stderr = Console()
+"""
+
+
+@longo
+@pytest.mark.parametrize("programa", OPCOES)
+def test_a_ajuda_lista_as_opcoes(loja, programa):
+    listadas = re.findall(r"^  (--[a-z-]+)", loja.rodar(f"{programa} --help"), re.M)
+    assert set(listadas) == {"--dados", *OPCOES[programa].split()}
+
+
+@pytest.mark.parametrize(
+    "programa, opcao, valor",
+    [(LANCADOR, "pedidos", 0), (MONOLITO, "pedidos", -3), (MONOLITO, "quantidade", 0)],
+)
+def test_uma_opcao_errada_e_recusada_antes_de_gravar(loja, programa, opcao, valor):
+    assert f"{opcao}: use um número" in loja.recusa(f"{programa} --{opcao} {valor}")
+    assert not loja.dados.exists()
+
+
+@pytest.mark.parametrize("programa", [LANCADOR, PEDIDOS])
+def test_um_endereco_errado_e_recusado_antes_de_gravar(loja, programa):
+    loja.ambiente["RABBITMQ_URL"] = "localhost:5672"
+    assert "não é um endereço" in loja.recusa(programa)
+    assert not loja.dados.exists()
+
+
+def test_um_python_antigo_e_recusado(loja):
+    loja.rodar_antes("import sys; sys.version, sys.version_info = '3.9.6 (default)', (3, 9, 6)")
+    assert loja.recusa(LANCADOR) == "use o Python 3.10 ou mais novo: este é o 3.9.6"
+
+
+@pytest.mark.parametrize("programa", [ESTOQUE, LANCADOR, RABBITMQ])
+def test_sem_o_pika_o_programa_diz_como_instalar(loja, programa):
+    loja.rodar_antes("import sys; sys.modules['pika'] = None")
+    assert "pip install -r requirements.txt" in loja.rodar(programa, status=2)
+
+
+def test_o_pika_py_de_um_aluno_nao_passa_pelo_pika(loja):
+    loja.dados.with_name("pika.py").write_text("raise SystemExit", "utf-8")
+    loja.ambiente["PYTHONPATH"] = str(loja.dados.parent)
+    assert loja.rodar(ESTOQUE, status=2).startswith("falta o pika")
+
+
+def test_o_console_do_spyder_e_recusado(loja):
+    loja.rodar_antes(CONSOLE_DE_UM_EDITOR)
+    assert loja.recusa(MONOLITO).endswith("digite o comando num terminal")
+
+
+def test_o_console_do_idle_serve_sem_cores(loja):
+    loja.rodar_antes(f"{CONSOLE_DE_UM_EDITOR}sys.modules['idlelib'] = sys")
+    assert b"\033" not in loja.iniciar(MONOLITO, ate="tudo certo").saida.read_bytes()
+
+
+@so_unix
+@pytest.mark.parametrize(
+    "variavel, valor, colorido",
+    [("NO_COLOR", "", True), ("NO_COLOR", "1", False), ("TERM", "dumb", False)],
+)
+def test_um_terminal_so_tem_cores_se_as_quer(loja, variavel, valor, colorido):
+    loja.ambiente[variavel] = valor
+    programa = loja.iniciar(MONOLITO, ate="tudo certo", terminal=True)
+    assert (b"\033" in programa.saida.read_bytes()) is colorido

@@ -1,0 +1,128 @@
+"""Os degraus, como a turma os vê."""
+
+import re
+
+import pytest
+
+from apoio import cabe_na_tela, longo, so_unix
+
+DA_2PC, DA_SAGA = "tests/aula/degraus_2pc.py", "tests/aula/degraus_saga.py"
+NADA_DA_ERRADO = "Pode morrer em qualquer linha: nada dá errado."
+HISTORIAS = [  # o degrau, o passo que vem logo antes da morte, se há uma, e o fim
+    (f"{DA_2PC} 1", "fazer", NADA_DA_ERRADO),
+    (f"{DA_2PC} 2", None, "Da prateleira saiu 1, Carla pagou R$ 25,00, e nada foi despachado."),
+    (f"{DA_2PC} 3", "confirmar", "Ana pagou R$ 0,00, e o pacote partiu."),
+    (f"{DA_2PC} 4", "CONFIRMAR", NADA_DA_ERRADO),
+    (f"{DA_2PC} 5", "CONFIRMAR", "Ana pagou R$ 50,00, e nada foi despachado."),
+    (f"{DA_SAGA} 1", "reservar", "saíram 2, Ana pagou R$ 0,00, e o pedido espera para sempre."),
+    (f"{DA_SAGA} 2", "reservar", "saiu nada, Ana pagou R$ 0,00, e o pedido espera para sempre."),
+    (f"{DA_SAGA} 3", "reservar", "Ana pediu 2 canecas, e saíram 4 da prateleira: sobram 46, de 50"),
+    (f"{DA_SAGA} 4", "reservar", "saíram 2, Ana pagou R$ 0,00, e o pedido espera para sempre."),
+    (f"{DA_SAGA} 5", None, "pedido.cancelado: estoque insuficiente"),
+]
+
+
+def numero_da_linha(tela, codigo):
+    return re.search(rf"^ +(\d+) .*{re.escape(codigo)}", tela, re.M)[1]
+
+
+@pytest.fixture(autouse=True)
+def sem_pika(loja):
+    """Os degraus só precisam do Python."""
+    loja.rodar_antes("import sys; sys.modules['pika'] = None")
+
+
+@pytest.mark.parametrize("degrau, antes_da_morte, fim", HISTORIAS, ids=[h[0] for h in HISTORIAS])
+def test_cada_degrau_conta_a_sua_historia_numa_tela(loja, degrau, antes_da_morte, fim):
+    tela = loja.rodar(degrau)
+    assert fim in tela
+    passos_fatais = re.findall(r"[─●] (\w+).*\n.*morre na linha", tela)
+    assert passos_fatais == ([antes_da_morte] if antes_da_morte else [])
+    assert not re.search("consertou|A função mudou", tela)
+    assert cabe_na_tela(tela)
+
+
+def test_todas_as_linhas_entre_duas_gravacoes_contam_como_aposta_certa(loja):
+    tela = loja.rodar(f"{DA_SAGA} 2")
+    depois_do_ack = [numero_da_linha(tela, codigo) for codigo in ("with", ".agir(", ".publicar(")]
+    assert f"Linhas em que morrer dá errado: {', '.join(depois_do_ack)}\n" in tela
+
+
+def test_um_degrau_consertado_nao_repete_a_licao(loja):
+    loja.editar(DA_SAGA, " if not nova.repete", "")
+    assert loja.rodar(f"{DA_SAGA} 4").endswith(f"{NADA_DA_ERRADO}\nVocê consertou este degrau.\n")
+
+
+@longo
+def test_um_degrau_quebrado_nao_repete_a_licao(loja):
+    loja.editar(DA_2PC, "with transacao(banco):", "if True:")
+    assert "A função mudou" in loja.rodar(f"{DA_2PC} 1")
+
+
+@longo
+@pytest.mark.parametrize("programa", [DA_2PC, DA_SAGA])
+def test_sem_numero_vem_os_seis_e_nada_e_gravado(loja, programa):
+    loja.copiar_projeto()
+    telas = loja.rodar(programa).split("Degrau ")[1:]
+    assert [cabe_na_tela(tela) for tela in telas] == [True] * 6
+    assert not (loja.raiz / "dados").exists()
+
+
+# --- o sexto ---
+
+
+@longo
+@pytest.mark.parametrize("programa", [DA_2PC, DA_SAGA])
+def test_cada_linha_tirada_da_uma_historia_que_cabe_na_tela(loja, programa):
+    numeros = re.findall(r"^ +(\d+) ", loja.rodar(f"{programa} 6"), re.M)
+    tudo = loja.rodar(f"{programa} 6", entrada="".join(f"{numero}\n\n\n" for numero in numeros))
+    assert len(re.findall("^pedido .*Envio$", tudo, re.M)) == len(numeros) > 10
+    telas = re.split(r"(?<=[?)] )\n", tudo)  # cada pergunta termina uma tela
+    assert [tela for tela in telas if not cabe_na_tela(tela)] == []
+
+
+@pytest.mark.parametrize(
+    "programa, de_cima, de_baixo, fim",
+    [
+        pytest.param(
+            DA_2PC, "log.decidir", "reversed(participantes)", "pacote partiu", marks=longo
+        ),
+        (DA_SAGA, "fila.publicar", "fila.ack", "o pedido espera até Pedidos ser reiniciado"),
+    ],
+)
+def test_dois_numeros_trocam_a_ordem(loja, programa, de_cima, de_baixo, fim):
+    degrau = loja.iniciar(f"{programa} 6", ate="Que linha")
+    numeros = [numero_da_linha(degrau.tela, codigo) for codigo in (de_cima, de_baixo)]
+    degrau.digitar(" ".join(numeros), ate="O que acontece")
+    degrau.digitar(ate="outro número")
+    assert fim in degrau.tela.replace("\n", " ")
+
+
+@longo
+def test_um_numero_fora_da_lista_e_perguntado_de_novo(loja):
+    assert "Digite um número da lista" in loja.rodar(f"{DA_SAGA} 6", entrada="1\n")
+
+
+@longo
+def test_entre_historias_iguais_vem_a_que_a_turma_nao_viu(loja):
+    linha = numero_da_linha(loja.rodar(f"{DA_2PC} 6"), "log.decidir")
+    tela = loja.rodar(f"{DA_2PC} 6", entrada=f"{linha}\n\n" * 2)
+    primeira, segunda = re.findall("^Da prateleira.*", tela, re.M)
+    assert primeira != segunda
+
+
+@so_unix
+@longo
+def test_nem_um_enter_apressado_nem_um_numero_pulam_a_aposta(loja):
+    degrau = loja.iniciar(f"{DA_2PC} 6", ate="Que linha", terminal=True)
+    linha = numero_da_linha(degrau.tela, "log.decidir")
+    degrau.digitar(f"{linha}\n", ate="O que acontece")
+    degrau.digitar(linha, ate="Guarde esse número")
+    assert "Da prateleira" not in degrau.tela
+
+
+@longo
+def test_um_arquivo_ja_quebrado_e_mostrado_antes_da_pergunta(loja):
+    loja.editar("monolito/coordenador.py", 'log.decidir(pedido["id"])', "pass")
+    antes_da_pergunta, _ = loja.rodar(f"{DA_2PC} 6").split("def conduzir")
+    assert "e o pacote partiu" in antes_da_pergunta

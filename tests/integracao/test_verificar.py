@@ -1,0 +1,209 @@
+"""verificar.py: os vereditos, o que um aluno vê e o que chega na pasta de uma turma."""
+
+import csv
+import re
+
+import pytest
+
+from apoio import cabe_na_tela, esperar, longo, so_linux, so_unix
+from comum.terminal import RAIZ
+from verificador.isolamento import corrigir_isolado
+
+VERIFICAR = "tests/aula/verificar.py"
+ENTREGAS = RAIZ / "tests/entregas"
+RAPIDAS = ["so_o_ultimo_voto", "so_o_primeiro_do_lote", "sai_com_zero", "com_dataclass"]
+
+CERTA = "from coordenador import conduzir, recuperar\n"
+VAZIA = "def conduzir(*_): pass\ndef recuperar(*_): pass\n"  # o `não` mais rápido que há
+DECIDE_NUMA_VARIAVEL = """from participante import Recusa
+decididos = set()
+
+def conduzir(pedido, participantes, log):
+    try:
+        for participante in participantes:
+            participante.preparar(pedido)
+        decididos.add(pedido["id"])
+        print("decidi", pedido["id"])
+    except Recusa:
+        print("recusaram")
+    recuperar(participantes, log)
+
+def recuperar(participantes, log):
+    for participante in reversed(participantes):
+        for id in participante.promessas():
+            if id in decididos:
+                participante.confirmar(id)
+            else:
+                participante.abortar(id, "não")
+"""
+SEM_TRANSACAO = """from servico import Servico
+responder = Servico.responder
+
+def processar_lote(servico, fila):
+    eventos = fila.receber()
+    fila.publicar([servico.responder(evento) for evento in eventos])
+    fila.ack(eventos)
+"""
+
+
+def entregas(pasta):
+    return [
+        pytest.param(arquivo, id=arquivo.stem, marks=[] if arquivo.stem in RAPIDAS else [longo])
+        for arquivo in sorted((ENTREGAS / pasta).glob("*.py"))
+    ]
+
+
+def entregar(loja, arquivos):
+    """Cria {caminho: código} na pasta da turma, que é a pasta de dados da loja."""
+    loja.rodar_antes("import sys; sys.modules['pika'] = None")  # basta o Python
+    for caminho, codigo in arquivos.items():
+        (loja.dados / caminho).parent.mkdir(parents=True, exist_ok=True)
+        (loja.dados / caminho).write_text(codigo, "utf-8")
+
+
+def verificar_um(loja, codigo, status=1):
+    entregar(loja, {"minha.py": codigo})
+    return loja.rodar(f'{VERIFICAR} "{loja.dados}/minha.py"', status)
+
+
+def verificar_turma(loja, arquivos, status=1, opcoes=""):
+    """Devolve {caminho: a primeira palavra que a lista diz dele}."""
+    entregar(loja, arquivos)
+    tela = loja.rodar(f'{VERIFICAR} "{loja.dados}" {opcoes}', status)
+    return dict(re.match(r"(.*?)  (\w+)", linha).groups() for linha in tela.splitlines())
+
+
+def que_faz(comando):
+    """Uma entrega cujo `conduzir` roda este comando, na linha 3."""
+    return f"import os, subprocess\ndef conduzir(*_):\n    {comando}\ndef recuperar(*_): pass\n"
+
+
+# --- os vereditos ---
+
+
+@pytest.mark.parametrize("arquivo", entregas("certas"))
+def test_uma_entrega_certa_recebe_sim(arquivo):
+    resultado = corrigir_isolado(arquivo)
+    assert resultado.veredito == "sim", resultado
+
+
+@pytest.mark.parametrize("arquivo", entregas("erradas"))
+def test_uma_entrega_errada_recebe_nao(arquivo):
+    resultado = corrigir_isolado(arquivo)
+    assert resultado.veredito == "não", resultado
+    assert not resultado.sem_funcoes, "o erro devia ser o do protocolo"
+
+
+@longo
+def test_com_os_dois_protocolos_os_dois_precisam_estar_certos(loja):
+    assert "minha.py  não: " in verificar_um(loja, CERTA + SEM_TRANSACAO)
+
+
+@longo
+def test_uma_busca_cortada_e_inconclusiva(loja):
+    loja.editar(
+        "tests/verificador/correcao.py", "MAX_FALHAS = 2", "MAX_FALHAS = 2; MAX_ESTADOS = 9"
+    )
+    assert "minha.py  inconclusivo: nada de errado" in verificar_um(loja, CERTA)
+
+
+@longo
+def test_um_erro_do_verificador_nao_e_culpa_do_aluno(loja):
+    loja.editar("tests/verificador/banco_em_memoria.py", "_copiar(self)", "_copiar()")
+    assert "inconclusivo: o verificador falhou" in verificar_um(loja, CERTA)
+
+
+# --- o que um aluno vê ---
+
+
+def test_o_contraexemplo_mostra_a_morte_os_prints_dela_e_a_variavel_que_sumiu(loja):
+    tela = verificar_um(loja, DECIDE_NUMA_VARIAVEL)
+    assert "morre na linha 18" in tela
+    assert re.findall("print: (.*)", tela) == ["decidi p-1"]
+    assert "Ao morrer, as variáveis somem: decididos." in tela
+    assert tela.endswith("minha.py  não: com 1 falha, Ana pagou R$ 0,00, e o pacote partiu.\n")
+    assert cabe_na_tela(tela)
+
+
+@longo
+def test_fora_de_uma_transacao_a_morte_e_no_meio_da_linha(loja):
+    assert "morre no meio da linha 6" in verificar_um(loja, SEM_TRANSACAO)
+
+
+@longo
+def test_antes_de_um_sim_vem_o_que_foi_tentado(loja):
+    assert re.search(r"estados: \d{3}.*\nminha.py  sim\n$", verificar_um(loja, CERTA, 0), re.S)
+
+
+@longo
+@pytest.mark.parametrize(
+    "codigo, veredito",
+    [
+        (que_faz("input()"), "não: .*linha 3: o código pede uma entrada"),
+        (que_faz("quit()"), "não: .*linha 3: o código encerra o programa"),
+        (que_faz("1 +"), "não: ao carregar.*linha 3: SyntaxError"),
+        (que_faz("raise Exception('a\\n' * 9999)"), "não: .*linha 3: Exception: a a .{,300}$"),
+        (que_faz("while True: pass"), "inconclusivo: o código ficou preso na linha 3"),
+        pytest.param(que_faz("os.kill(os.getpid(), 9)"), "inconclusivo: .*morto", marks=so_unix),
+        ("def conduzir(*_): pass", "não: falta a função recuperar"),
+        ("", "não: faltam conduzir e recuperar"),
+    ],
+    ids=["input", "quit", "sintaxe", "enorme", "laço", "morto", "metade", "vazio"],
+)
+def test_um_arquivo_que_nao_roda_recebe_uma_linha_clara(loja, codigo, veredito):
+    assert re.match(f"minha.py  {veredito}", verificar_um(loja, codigo).splitlines()[-1])
+
+
+@so_linux
+@longo
+def test_um_processo_que_o_aluno_inicia_nao_sobra(loja):
+    verificar_um(loja, que_faz("subprocess.Popen(['sleep', '999'])"))
+    esperar(lambda: not loja.processos(), "o fim do processo do aluno")
+
+
+@so_linux
+@longo
+def test_matar_o_verificador_nao_deixa_nenhum_processo(loja):
+    entregar(loja, {"minha.py": que_faz("subprocess.call(['sleep', '999'])")})
+    verificador = loja.iniciar(f'{VERIFICAR} "{loja.dados}"')
+    esperar(lambda: loja.processos("sleep"), "o processo do aluno")
+    verificador.matar()
+    esperar(lambda: not loja.processos(), "o fim de todos")
+
+
+# --- uma turma ---
+
+
+def test_uma_pasta_vazia_nao_e_um_sim(loja):
+    loja.dados.mkdir()
+    assert "nenhum arquivo" in loja.recusa(f'{VERIFICAR} "{loja.dados}"')
+
+
+def test_cada_arquivo_visivel_tem_a_sua_linha(loja):
+    conferidos = ["Iara_101/minha.py", "Otto_102/minha.py", "OTTO.PY", "alda.py/minha.py"]
+    arquivos = dict.fromkeys([*conferidos, "._iara.py", "nuno.py.txt"], VAZIA)
+    esperado = dict.fromkeys(conferidos, "não") | {"nuno.py.txt": "ignorado"}
+    assert verificar_turma(loja, arquivos) == esperado
+
+
+@longo
+def test_um_arquivo_com_bom_barulho_e_um_modulo_auxiliar_recebe_sim(loja):
+    barulho = "import sys\nprint('x' * 2_000_000)\nsys.stdout.buffer.write(b'\\xff')\n"
+    minha = f"\ufeffimport util\n{CERTA}if __name__ == '__main__':\n    quit()\n"
+    linhas = verificar_turma(loja, {"minha.py": minha, "util.py": barulho}, status=0)
+    assert linhas == {"minha.py": "sim", "util.py": "ignorado"}
+
+
+@longo
+def test_a_memoria_de_um_modulo_auxiliar_tambem_morre(loja):
+    entregar(loja, {"util.py": "decididos = set()"})
+    codigo = DECIDE_NUMA_VARIAVEL.replace("decididos = set()", "from util import decididos")
+    assert "Ana pagou R$ 0,00, e o pacote partiu" in verificar_um(loja, codigo)
+
+
+def test_a_planilha_tem_acentos_e_nenhuma_formula(loja):
+    planilha = loja.dados.with_name("notas.csv")
+    verificar_turma(loja, {"=joão;=1.py": VAZIA}, opcoes=f'--csv "{planilha}"')
+    cabecalho, linha = csv.reader(planilha.read_text("utf-8").splitlines())
+    assert cabecalho == ["\ufeffarquivo", "veredito", "falhas", "motivo"]
+    assert linha[:3] == ["'=joão,=1.py", "não", "0"]
