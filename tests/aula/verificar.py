@@ -49,8 +49,8 @@ def main() -> int:
 
     um_arquivo_so = len(opcoes.alvos) == 1 and opcoes.alvos[0].is_file()
     resultados: dict[str, Resultado] = {}
-    if opcoes.csv:
-        gravar_planilha(opcoes.csv, resultados)  # se não der, é melhor saber antes de esperar
+    if opcoes.csv and opcoes.csv.suffix.lower() == ".py":
+        sair_com_erro(f"--csv apagaria {opcoes.csv}. Use um nome como notas.csv")
     for nome, resultado in corrigir_todas(entregas):
         if um_arquivo_so and resultado.detalhes:
             dizer("\n".join(resultado.detalhes))

@@ -24,6 +24,7 @@ def maquina(loja):
     loja.editar(INSTALAR, "/usr/lib/rabbitmq/", "/nao/existe/")
     loja.dados.with_name("bin").mkdir()
     loja.ambiente["PATH"] = str(loja.dados.with_name("bin"))
+    loja.ambiente["PIP_PROGRESS_BAR"] = "off"
     criar_comando(loja, "python3", f'exec "{sys.executable}" "$@"')
     for nome in "dirname", "env":
         criar_comando(loja, nome, f'exec {shutil.which(nome)} "$@"')

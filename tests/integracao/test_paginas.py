@@ -214,6 +214,7 @@ def test_a_aula_inteira(isolada):
             elif tecla.startswith("só"):
                 terminal.shell.digitar()
         elif instrucao["digitar"]:
+            esperar(lambda: not isolada.processos("app.py"), "o monolito largar o teclado")
             terminal.shell.digitar(instrucao["digitar"])
         elif instrucao["arquivo"]:
             isolada.editar(instrucao["arquivo"], instrucao["antes"], instrucao["depois"])

@@ -66,7 +66,7 @@ class Programa(ABC, Generic[E]):
         self.nome = nome
         self.codigo = codigo
         self.pedido = ""  # o id do último pedido em que o programa mexeu
-        self.gravacoes_da_acao: int | None = None  # None fora de uma função de negócio
+        self.gravacoes_da_acao: int | None = None  # None se o último passo não foi `agir`
         self._com_falhas = False
         self._passos: list[Passo] = []
         self._falhas: list[Transicao[E]] = []
@@ -87,6 +87,7 @@ class Programa(ABC, Generic[E]):
     def executar(self, trabalho: Callable[[], object], com_falhas: bool) -> list[Transicao[E]]:
         """Roda o trabalho. Devolve a transição inteira e, depois, as que uma falha interrompe."""
         self._com_falhas = com_falhas
+        self.gravacoes_da_acao = None
         self._passos, self._falhas = [], []
         self._linhas_desde_a_gravacao = set()
         try:
@@ -106,6 +107,7 @@ class Programa(ABC, Generic[E]):
         """Anota um passo, na linha que está rodando. campos: `quem`, `objeto` ou `corpo`."""
         if len(self._passos) > MAX_PASSOS:
             raise LacoSemFim
+        self.gravacoes_da_acao = None
         self.pedido = str(pedido) or self.pedido
         self._anotar_impresso()
         self._passos.append(self._passo(acao, **campos))
@@ -118,8 +120,9 @@ class Programa(ABC, Generic[E]):
         if len(self._falhas) > MAX_PASSOS:
             raise LacoSemFim
         for falha, resto in self.restos():
-            morte = self._passo(falha)._replace(
-                no_meio=bool(self.gravacoes_da_acao),
+            morte = self._passo(falha)
+            morte = morte._replace(
+                no_meio=bool(self.gravacoes_da_acao) and self._passos[-1].linha == morte.linha,
                 linhas_equivalentes=frozenset(self._linhas_desde_a_gravacao),
             )
             self._falhas.append(Transicao(resto, (*self._passos, morte), falha))

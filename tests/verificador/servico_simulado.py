@@ -167,10 +167,7 @@ class ServicoObservado(Servico):
         funcao = getattr(self.ouve[evento.tipo], "__name__", "agir")
         self._programa.anotar(Acao.AGE, evento.id_do_pedido, objeto=funcao)
         self._programa.gravacoes_da_acao = 0
-        try:
-            return super().agir(evento)
-        finally:
-            self._programa.gravacoes_da_acao = None
+        return super().agir(evento)
 
     def anotada(self, pergunta: str) -> Evento | None:
         """Devolve a resposta anotada, ou None. Achar uma resposta é um passo."""
