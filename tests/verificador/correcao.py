@@ -79,10 +79,14 @@ class Prova:
 def provas_da_2pc(codigo: Codigo) -> list[Prova]:
     """Devolve as provas de `conduzir` e `recuperar`, das mais curtas às mais longas."""
     em_duvida = [SUCESSO, CANECAS_DA_CARLA._replace(id="p-10")]  # um id que começa com o outro
-    pares = [[SUCESSO, SUCESSO], [SUCESSO, SEM_SALDO], [SEM_ENTREGA, SUCESSO]]
+    pares = [
+        [SUCESSO._replace(id="xp-1"), SUCESSO],  # e um que termina com o outro
+        [SUCESSO, SEM_SALDO._replace(id="p-10")],
+        numerar([SEM_ENTREGA, SUCESSO]),
+    ]
     return [
         *(Prova(Modelo2PC(codigo, [caso], MAX_FALHAS)) for caso in OS_QUATRO),
-        *(Prova(Modelo2PC(codigo, numerar(par), max_falhas=1)) for par in pares),
+        *(Prova(Modelo2PC(codigo, par, max_falhas=1)) for par in pares),
         Prova(Modelo2PC(codigo, em_duvida, MAX_FALHAS)),
         Prova(Modelo2PC(codigo, numerar(CINCO_PEDIDOS * 5), max_falhas=0)),
     ]
