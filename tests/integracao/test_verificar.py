@@ -109,7 +109,7 @@ def test_uma_busca_cortada_e_inconclusiva(loja):
 
 @longo
 def test_um_erro_do_verificador_nao_e_culpa_do_aluno(loja):
-    loja.editar("tests/verificador/banco_em_memoria.py", "_copiar(self)", "_copiar()")
+    loja.editar("tests/verificador/banco_em_memoria.py", "_copiar(self, ", "_copiar(")
     assert "inconclusivo: o verificador falhou" in verificar_um(loja, CERTA)
 
 

@@ -14,7 +14,7 @@ próprio código. Leia nesta ordem:
     narracao.py           de uma história ao desenho e à frase
 
     mutacao.py            o código sem uma linha, para o degrau 6
-    entrega.py            o código de um aluno
-    correcao.py           o que ele precisa aguentar; usa casos.py e vida_unica.py
+    entrega.py            o código de um aluno; ambiente.py separa uma vida dele da outra
+    correcao.py           o que ele precisa aguentar; usa casos.py e roteiros.py
     isolamento.py         cada correção num processo só dela
 """

@@ -21,7 +21,9 @@ CONTA = """
            p.inicial,
            c.inicial - c.saldo - (SELECT ifnull(sum(total), 0) FROM cobrancas
                                    WHERE cliente = :cliente AND pedido <> :id),
-           (SELECT count(*) FROM envios WHERE pedido = :id)
+           (SELECT count(*) FROM envios WHERE pedido = :id),
+           (SELECT count(*) FROM reservas WHERE pedido = :id),
+           (SELECT count(*) FROM cobrancas WHERE pedido = :id)
       FROM produtos p, clientes c WHERE p.produto = :produto AND c.cliente = :cliente"""
 
 
@@ -34,15 +36,17 @@ class Conta(NamedTuple):
     sobram: int
     havia: int
     pago: int  # centavos
-    pacotes: int
+    pacotes: int  # linhas de uma tabela, como as duas seguintes
+    reservas: int
+    cobrancas: int
 
     @property
     def fecha(self) -> bool:
         """Se o pedido terminou e foi atendido por inteiro, ou não custou nada a ninguém."""
-        efeito = self.sairam, self.pago, self.pacotes
+        efeito = self.sairam, self.pago, self.pacotes, self.reservas, self.cobrancas
         if self.estado == "concluido":
-            return efeito == (self.caso.quantidade, self.caso.com_total()["total"], 1)
-        return self.estado != "pendente" and efeito == (0, 0, 0)
+            return efeito == (self.caso.quantidade, self.caso.com_total()["total"], 1, 1, 1)
+        return self.estado != "pendente" and not any(efeito)
 
     @property
     def terminou_como_devia(self) -> bool:

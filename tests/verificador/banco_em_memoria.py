@@ -11,6 +11,7 @@ from verificador.historia import FalhaDoVerificador
 
 Linha = tuple[Any, ...]  # o rowid, ou None se a tabela não tem, e depois as colunas
 Tabela = tuple[Linha, ...]
+Colunas = frozenset[tuple[str, int]]  # de cada uma, o nome da tabela e a posição numa Linha
 
 HORA_OU_SORTEIO = re.compile(
     r"""[0-9a-f-]{32,36}              # um UUID
@@ -19,6 +20,7 @@ HORA_OU_SORTEIO = re.compile(
     """,
     re.VERBOSE,
 )
+_CONSULTAS: dict[str, str] = {}  # {o CREATE de uma tabela: o SELECT que a copia}
 
 
 class Copia:
@@ -27,30 +29,48 @@ class Copia:
     Duas cópias contam como iguais se só diferem na ordem das linhas, na numeração automática ou em
     horas e sorteios. Sem isso, uma inbox com a hora de chegada nunca repetiria um estado. É a VIEW
     do TLC. O código em teste sempre recebe de volta os valores exatos de uma dessas cópias.
+
+    sorteadas: as colunas com sorteios que HORA_OU_SORTEIO não reconhece.
     """
 
-    def __init__(self, esquema: tuple[str, ...], tabelas: dict[str, Tabela]):
+    def __init__(self, esquema: tuple[str, ...], tabelas: dict[str, Tabela], sorteadas: Colunas):
         self.esquema = esquema
         self.tabelas = tabelas
+        self.sorteadas = sorteadas
 
     def __eq__(self, outra: object) -> bool:
-        return isinstance(outra, Copia) and self._identidade == outra._identidade
+        return self is outra or (isinstance(outra, Copia) and self._identidade == outra._identidade)
 
     def __hash__(self) -> int:
         return hash(self._identidade)
+
+    def colunas(self) -> dict[tuple[str, int], list[str]]:
+        """Devolve {(tabela, posição): os valores dessa coluna, em ordem e sem as horas}."""
+        return {
+            (tabela, posicao): sorted(HORA_OU_SORTEIO.sub("?", repr(valor)) for valor in valores)
+            for tabela, linhas in self.tabelas.items()
+            for posicao, valores in enumerate(zip(*linhas))
+        }
 
     @cached_property
     def _identidade(self) -> str:
         partes = list(self.esquema)
         for tabela, linhas in self.tabelas.items():
-            numerada = tabela in _tabelas_numeradas(self.esquema)
-            valores = [linha[2:] if numerada else linha[1:] for linha in linhas]
-            partes += [tabela, *sorted(map(_sem_horas_nem_sorteios, valores))]
+            numeradas = (0, 1) if tabela in _tabelas_numeradas(self.esquema) else (0,)
+            sorteadas = tuple(posicao for nome, posicao in self.sorteadas if nome == tabela)
+            partes += [
+                tabela,
+                *sorted(_o_que_conta(linha, numeradas + sorteadas) for linha in linhas),
+            ]
         return "\n".join(partes)
 
 
-@cache
-def _sem_horas_nem_sorteios(valores: Linha) -> str:
+@lru_cache(maxsize=10_000)
+def _o_que_conta(linha: Linha, ignoradas: tuple[int, ...]) -> str:
+    """A linha, sem horas nem sorteios. De uma coluna ignorada, só conta se ela é NULL."""
+    valores = [
+        valor is None if posicao in ignoradas else valor for posicao, valor in enumerate(linha)
+    ]
     return HORA_OU_SORTEIO.sub("?", repr(valores))
 
 
@@ -61,31 +81,40 @@ def _tabelas_numeradas(esquema: tuple[str, ...]) -> list[str]:
 
 
 @cache
-def copia_inicial(tabelas: str) -> Copia:
+def copia_inicial(tabelas: str, sorteadas: Colunas = frozenset()) -> Copia:
     """Devolve a cópia de um banco que este SQL acabou de criar."""
     with closing(sqlite3.connect(":memory:")) as banco:
         banco.executescript(tabelas)
-        return _copiar(banco)
+        return _copiar(banco, sorteadas)
 
 
-def _copiar(banco: sqlite3.Connection) -> Copia:
+def _copiar(banco: sqlite3.Connection, sorteadas: Colunas) -> Copia:
     cursor = sqlite3.Cursor(banco)  # um cursor comum, que não avisa ninguém
-    esquema, tabelas = [], {}
+    (versao,) = cursor.execute("PRAGMA user_version").fetchone()
+    esquema, tabelas = [f"PRAGMA user_version = {versao}"], {}
     for tipo, nome, sql in cursor.execute("SELECT type, name, sql FROM sqlite_master").fetchall():
         if not nome.startswith("sqlite_"):  # estes, o próprio SQLite cria
             esquema.append(sql)
         if tipo == "table":
-            rowid = "NULL" if "WITHOUT ROWID" in sql.upper() else "rowid"
-            tabelas[nome] = tuple(cursor.execute(f'SELECT {rowid}, * FROM "{nome}"'))
-    return Copia(tuple(esquema), tabelas)
+            if sql not in _CONSULTAS:
+                rowid = "NULL" if "WITHOUT ROWID" in sql.upper() else "rowid"
+                colunas = ", ".join([rowid, *_nomes_das_colunas(banco, nome)])
+                _CONSULTAS[sql] = f'SELECT {colunas} FROM "{nome}"'
+            tabelas[nome] = tuple(cursor.execute(_CONSULTAS[sql]))
+    return Copia(tuple(esquema), tabelas, sorteadas)
+
+
+def _nomes_das_colunas(banco: sqlite3.Connection, tabela: str) -> list[str]:
+    """Entre aspas, e sem as que o SQLite calcula a partir das outras (GENERATED)."""
+    colunas = sqlite3.Cursor(banco).execute(f'PRAGMA main.table_info("{tabela}")')
+    return [f'"{nome}"' for _, nome, *_ in colunas]
 
 
 def preencher(banco: sqlite3.Connection, tabela: str, linhas: Tabela) -> None:
     """Põe numa tabela recém-criada as linhas de uma Copia."""
     if not linhas:
         return
-    descricao = banco.execute(f'SELECT * FROM "{tabela}"').description
-    colunas = ["rowid", *(f'"{nome}"' for nome, *_ in descricao)]
+    colunas = ["rowid", *_nomes_das_colunas(banco, tabela)]
     if linhas[0][0] is None:
         colunas, linhas = colunas[1:], tuple(linha[1:] for linha in linhas)
     valores = ", ".join("?" for _ in colunas)
@@ -118,12 +147,16 @@ class BancoEmMemoria(sqlite3.Connection):
 
     def __init__(self, gravado: Copia, no_disco: Copia, antes_de_gravar: Callable[[], None]):
         super().__init__(":memory:", isolation_level=None)
-        self.gravado = gravado
-        self.no_disco = no_disco
         self.antes_de_gravar = antes_de_gravar
-        _molde(gravado.esquema, tuple(gravado.tabelas.items())).backup(self)
         self._mudancas_notadas = 0
         self.esquema_pode_ter_mudado = False  # `total_changes` só conta linhas
+        self.restaurar(gravado, no_disco)
+
+    def restaurar(self, gravado: Copia, no_disco: Copia) -> None:
+        """Troca todo o conteúdo do banco pelo de `gravado`."""
+        self.gravado = gravado
+        self.no_disco = no_disco
+        _molde(gravado.esquema, tuple(gravado.tabelas.items())).backup(self)
 
     def notar_gravacao(self) -> None:
         """Atualiza `gravado` e `no_disco`, se houve um COMMIT desde a última chamada."""
@@ -133,7 +166,7 @@ class BancoEmMemoria(sqlite3.Connection):
         self._mudancas_notadas = self.total_changes
         self.esquema_pode_ter_mudado = False
         try:
-            copia = _copiar(self)
+            copia = _copiar(self, self.gravado.sorteadas)
             if (copia.esquema, copia.tabelas) == (self.gravado.esquema, self.gravado.tabelas):
                 return  # um ROLLBACK, por exemplo
             self.antes_de_gravar()
@@ -206,4 +239,4 @@ class CursorObservado(sqlite3.Cursor):
 
 @cache
 def _mexe_no_esquema(sql: str) -> bool:
-    return re.search("(?i)CREATE|ALTER|DROP", sql) is not None
+    return re.search("(?i)CREATE|ALTER|DROP|user_version", sql) is not None

@@ -22,6 +22,10 @@ class Caso(NamedTuple):
         """O item por extenso, como "2 livros"."""
         return f"{self.quantidade} {self.produto}{'s' if self.quantidade > 1 else ''}"
 
+    def disputa_com(self, outro: "Caso") -> bool:
+        """Diz se os dois pedidos precisam de uma mesma trava."""
+        return self.cliente == outro.cliente or self.produto == outro.produto
+
     def como_chega(self) -> PedidoNovo:
         """Devolve o pedido que o cliente manda."""
         return {**novo_pedido(self.cliente, self.produto, self.quantidade, self.cep), "id": self.id}

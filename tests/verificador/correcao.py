@@ -7,7 +7,7 @@ from textwrap import wrap
 from typing import Any, Literal
 
 from comum.terminal import LARGURA, abreviar
-from verificador import narracao, vida_unica
+from verificador import narracao, roteiros
 from verificador.busca import Desfecho, apurar, explorar
 from verificador.casos import (
     CANECAS_DA_CARLA,
@@ -19,7 +19,7 @@ from verificador.casos import (
     numerar,
 )
 from verificador.entrega import CodigoDoAluno, Entrega
-from verificador.historia import Acao, Historia
+from verificador.historia import Acao, Falha, Historia
 from verificador.modelo import Modelo
 from verificador.modelo_2pc import Modelo2PC
 from verificador.modelo_saga import ModeloSaga
@@ -28,7 +28,8 @@ from verificador.programa import Codigo
 # Os limites de cada prova são contagens, para que uma máquina ocupada não mude nenhuma nota.
 MAX_ESTADOS = 100_000
 MAX_VIDAS = 20_000
-MAX_FALHAS = 2
+MAX_FALHAS = 2  # na busca
+MAX_PERDAS = 5  # num roteiro
 
 CINCO_PEDIDOS = numerar([*OS_QUATRO, SUCESSO])
 
@@ -84,10 +85,12 @@ def provas_da_2pc(codigo: Codigo) -> list[Prova]:
         [SUCESSO, SEM_SALDO._replace(id="p-10")],
         numerar([SEM_ENTREGA, SUCESSO]),
     ]
+    doze = Modelo2PC(codigo, numerar([SUCESSO] + [CANECAS_DA_CARLA] * 11), max_falhas=1)
     return [
         *(Prova(Modelo2PC(codigo, [caso], MAX_FALHAS)) for caso in OS_QUATRO),
         *(Prova(Modelo2PC(codigo, par, max_falhas=1)) for par in pares),
         Prova(Modelo2PC(codigo, em_duvida, MAX_FALHAS)),
+        Prova(doze, roteiros.com_duvida_antiga(doze)),
         Prova(Modelo2PC(codigo, numerar(CINCO_PEDIDOS * 5), max_falhas=0)),
     ]
 
@@ -97,14 +100,18 @@ def provas_da_saga(codigo: Codigo) -> list[Prova]:
     pares = [numerar([SEM_ENTREGA, CANECAS_DA_CARLA]), ULTIMOS_NOTEBOOKS]
     cinco = ModeloSaga(codigo, CINCO_PEDIDOS, max_falhas=1)
     vinte = ModeloSaga(codigo, numerar(OS_QUATRO * 5), max_falhas=1)
-    lote_cheio = ModeloSaga(codigo, numerar(OS_QUATRO * 50), max_falhas=0)
+    lote_cheio = ModeloSaga(codigo, numerar(OS_QUATRO * 50), max_falhas=1)
+    insistente = ModeloSaga(codigo, [SUCESSO], MAX_PERDAS)
+    sorteadas = roteiros.colunas_sorteadas(cinco)
     return [
-        *(Prova(ModeloSaga(codigo, [caso], MAX_FALHAS)) for caso in OS_QUATRO),
-        *(Prova(ModeloSaga(codigo, par, max_falhas=1)) for par in pares),
-        Prova(cinco, vida_unica.com_cada_perda(cinco, juntos=False)),
-        Prova(cinco, vida_unica.com_cada_perda(cinco, juntos=True)),
-        Prova(vinte, vida_unica.com_cada_perda(vinte, juntos=True)),
-        Prova(lote_cheio, vida_unica.sem_falhas(lote_cheio, juntos=True)),
+        *(Prova(ModeloSaga(codigo, [caso], MAX_FALHAS, sorteadas)) for caso in OS_QUATRO),
+        *(Prova(ModeloSaga(codigo, par, max_falhas=1, sorteadas=sorteadas)) for par in pares),
+        Prova(insistente, roteiros.com_cada_perda(insistente)),
+        Prova(cinco, roteiros.com_cada_perda(cinco, juntos=False)),
+        Prova(cinco, roteiros.com_cada_perda(cinco)),
+        Prova(cinco, roteiros.com_cada_morte(cinco)),
+        Prova(vinte, roteiros.com_cada_perda(vinte)),
+        Prova(lote_cheio, roteiros.com_lote_cheio(lote_cheio)),
     ]
 
 
@@ -118,7 +125,7 @@ def corrigir(entrega: Entrega) -> Resultado:
     """Carrega a entrega e julga cada protocolo que ela traz."""
     codigo = CodigoDoAluno(entrega)
     try:
-        with codigo.em_execucao():
+        with codigo.em_execucao("carga"):
             modulo = entrega.importar()
     except BaseException as excecao:
         erro = codigo.descrever(excecao)
@@ -141,8 +148,8 @@ def corrigir(entrega: Entrega) -> Resultado:
 
 
 def _aplicar(provas: list[Prova], entrega: Entrega) -> Resultado:
-    """Faz todas as provas sem falhas, depois todas com uma, e só então com duas."""
-    for falhas in range(MAX_FALHAS + 1):
+    """Faz todas as provas sem falhas, depois todas com uma, e assim por diante."""
+    for falhas in range(MAX_PERDAS + 1):
         for prova in provas:
             contraexemplo = prova.avancar(falhas, entrega)
             if contraexemplo:
@@ -161,27 +168,38 @@ def _detalhar(desfecho: Desfecho, modelo: Modelo[Any], entrega: Entrega) -> list
     casos = modelo.casos if desfecho.pedidos <= 2 else [desfecho.conta.caso]
     pedidos = [f"{caso.id}: {caso.cliente.capitalize()} pede {caso.mercadoria}." for caso in casos]
     if desfecho.pedidos > 2:
-        pedidos.append(f"É um de {desfecho.pedidos} pedidos, e nenhum programa morre.")
-    fim = narracao.contar(desfecho)
-    for numero in desfecho.historia.linhas_citadas:
-        texto = narracao.numa_linha(linecache.getline(str(entrega.arquivo), numero).strip())
-        fim.append(abreviar(f"A linha {numero} é: {texto}", LARGURA))
-    if entrega.variaveis_alteradas and desfecho.historia.mortes:
-        nomes = ", ".join(sorted(entrega.variaveis_alteradas))
-        fim.append(abreviar(f"Ao morrer, as variáveis somem: {nomes}.", LARGURA))
+        pedidos.append(f"É um de {desfecho.pedidos} pedidos.")
+    fim = narracao.contar(desfecho) + [
+        abreviar(dica, LARGURA) for dica in _dicas(desfecho, entrega)
+    ]
     # A história de um pedido cabe numa tela de 24 linhas, sem contar o que o aluno imprimiu.
     impressos = sum(passo.o_que is Acao.IMPRIME for passo in desfecho.historia.passos)
     altura = 21 * len(casos) - len(fim) + min(impressos, 20)
     return [*wrap(" ".join(pedidos), LARGURA), *narracao.desenhar(desfecho, altura), *fim]
 
 
+def _dicas(desfecho: Desfecho, entrega: Entrega) -> Iterator[str]:
+    """O que o desenho não diz, e sem o que um aluno não acha o próximo passo."""
+    historia = desfecho.historia
+    for numero in historia.linhas_citadas:
+        texto = narracao.numa_linha(linecache.getline(str(entrega.arquivo), numero).strip())
+        fim = "COMMIT" if texto.startswith("with transacao") else "fim"
+        yield f"A linha {numero} não chegou ao {fim}: {texto}"
+    if historia.mortes and entrega.variaveis_alteradas:
+        yield f"Ao morrer, as variáveis somem: {', '.join(sorted(entrega.variaveis_alteradas))}."
+    if desfecho.arquitetura == "2PC" and Falha.QUEDA_DE_ENERGIA in historia.falhas:
+        yield "Numa queda de energia, uma promessa já resolvida pode reaparecer."
+    if historia.mortes and historia.parada and desfecho.travados:
+        yield "Depois da morte, recuperar rodou até o fim, e ainda há promessas."
+
+
 def _o_que_foi_tentado(provas: list[Prova]) -> list[str]:
     totais: dict[tuple[str, str], int] = {}
     for prova in provas:
-        pedidos = len(prova.modelo.casos)
-        quais = "cada cenário sozinho" if pedidos == 1 else f"{pedidos} pedidos"
-        falhas = ["sem falhas", "com até 1 falha", "com até 2 falhas"][prova.modelo.max_falhas or 0]
-        unidade = "estados" if prova.exaustiva else "histórias sem mortes"
+        pedidos, limite = len(prova.modelo.casos), prova.modelo.max_falhas or 0
+        quais = "1 pedido" if pedidos == 1 else f"{pedidos} pedidos"
+        falhas = {0: "sem falhas", 1: "com até 1 falha"}.get(limite, f"com até {limite} falhas")
+        unidade = "estados" if prova.exaustiva else "histórias escolhidas"
         chave = f"{prova.modelo.arquitetura}, {quais}, {falhas}", unidade
         totais[chave] = totais.get(chave, 0) + prova.vistas
     return [f"{situacao:48}{unidade}: {total}" for (situacao, unidade), total in totais.items()]

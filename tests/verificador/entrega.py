@@ -4,22 +4,20 @@ Este módulo mexe em `sys` e apaga a pasta de trabalho. Use-o só no processo de
 """
 
 import faulthandler
-import io
-import logging
-import os
 import random
-import shutil
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import cached_property
 from pathlib import Path
 from types import CodeType, ModuleType
-from typing import Any, TextIO
+from typing import TextIO
 
+from verificador.ambiente import Ambiente, SaidaCapturada, desligar_logging, entrar_em_pasta_vazia
 from verificador.programa import Codigo, Funcao
 
 PACIENCIA = 10  # segundos para uma execução, que costuma levar um milésimo
+NOME_DO_MODULO = "entrega_do_aluno"
 
 
 class Entrega:
@@ -35,55 +33,62 @@ class Entrega:
         self.saida = SaidaCapturada()
         self.vidas = 0
         self.auxiliares: set[str] = set()  # os caminhos deles
-        self._modulo = ModuleType("entrega_do_aluno")
-        self._valores_iniciais: dict[str, object] = {}
         self.variaveis_alteradas: set[str] = set()
-        self._caminho_de_busca = [*sys.path, str(arquivo.parent)]
+        self._modulo = ModuleType(NOME_DO_MODULO)
+        self._valores_iniciais: dict[str, object] = {}
         self._modulos_de_fora = set(sys.modules)
+        self._ambiente_inicial = Ambiente({})
+        self._ambientes: dict[str, Ambiente] = {}  # os dos programas que esperam a vez
+        self._programa = ""  # o que está com a vez
 
     @cached_property
     def _compilado(self) -> CodeType:
         return compile(self.arquivo.read_bytes(), str(self.arquivo), "exec")
 
+    def dar_a_vez(self, programa: str) -> None:
+        """Guarda o ambiente de quem estava rodando e repõe o deste programa, como "estoque"."""
+        if programa != self._programa:
+            self._ambientes[self._programa] = Ambiente(self._retirar_modulos())
+            self._ambientes.get(programa, self._ambiente_inicial).repor()
+            self._programa = programa
+
     def importar(self) -> ModuleType:
-        """Devolve o módulo recém-executado. Levanta o que o arquivo levantar."""
+        """Reinicia o programa da vez e devolve o módulo dele. Levanta o que o arquivo levantar."""
         self.esquecer()
         self.vidas += 1
-        self._modulo = modulo = sys.modules["entrega_do_aluno"] = ModuleType("entrega_do_aluno")
+        random.seed(self.vidas)  # o mesmo arquivo tem sempre a mesma nota
+        entrar_em_pasta_vazia(self.trabalho / self._programa)
+        sys.stdout, sys.stderr = self.saida.abrir(), SaidaCapturada().abrir()
+        self._modulo = modulo = sys.modules[NOME_DO_MODULO] = ModuleType(NOME_DO_MODULO)
         modulo.__file__ = str(self.arquivo)
         exec(self._compilado, vars(modulo))
         self._valores_iniciais = _variaveis(modulo)
         return modulo
 
     def esquecer(self) -> None:
-        """Desfaz o que a última vida deixou no Python e na pasta de trabalho."""
+        """Desfaz o que a última vida deixou no Python."""
         for nome, valor in _variaveis(self._modulo).items():
             if valor != self._valores_iniciais.get(nome):
                 self.variaveis_alteradas.add(nome)
-        self._esquecer_auxiliares()
-        sys.path[:] = self._caminho_de_busca
-        random.seed(self.vidas)  # o mesmo arquivo tem sempre a mesma nota
-        for registro in logging.root, *logging.root.manager.loggerDict.values():
-            while isinstance(registro, logging.Logger) and registro.handlers:
-                registro.handlers.pop().close()
-        sys.stdout = io.TextIOWrapper(io.BufferedWriter(self.saida), "utf-8", "replace")
-        os.chdir(self.trabalho)
-        for sobra in self.trabalho.iterdir():
-            shutil.rmtree(sobra, ignore_errors=True)
-            with suppress(OSError):  # era uma pasta, ou o Windows ainda a tem aberta
-                sobra.unlink()
+        self._retirar_modulos()
+        self._ambiente_inicial.repor()
+        desligar_logging()
 
-    def _esquecer_auxiliares(self) -> None:
-        for nome in sys.modules.keys() - self._modulos_de_fora - {self._modulo.__name__}:
+    def _retirar_modulos(self) -> dict[str, ModuleType]:
+        """Tira de `sys.modules` o arquivo do aluno e os auxiliares, e devolve o que tirou."""
+        retirados = {}
+        for nome in sys.modules.keys() - self._modulos_de_fora:
             caminho = getattr(sys.modules[nome], "__file__", None)
             pacote = self.arquivo.parent / nome.partition(".")[0]
-            if caminho is None and pacote.is_dir():  # uma pasta sem __init__.py
-                del sys.modules[nome]
+            pasta_sem_init = caminho is None and pacote.is_dir()
+            if nome == NOME_DO_MODULO or pasta_sem_init:
+                retirados[nome] = sys.modules.pop(nome)
             elif caminho and Path(caminho).with_suffix("").is_relative_to(pacote):
                 self.auxiliares.add(caminho)
-                del sys.modules[nome]
+                retirados[nome] = sys.modules.pop(nome)
             else:
                 self._modulos_de_fora.add(nome)
+        return retirados
 
 
 def _variaveis(modulo: ModuleType) -> dict[str, object]:
@@ -116,8 +121,9 @@ class CodigoDoAluno(Codigo):
         return trecho.co_filename == self._arquivo
 
     @contextmanager
-    def em_execucao(self) -> Iterator[None]:
+    def em_execucao(self, programa: str) -> Iterator[None]:
         """Se a execução travar, grava a pilha e encerra o processo. Nenhum `except` impede isso."""
+        self.entrega.dar_a_vez(programa)
         self.entrega.saida.linhas_restantes = 12
         faulthandler.dump_traceback_later(PACIENCIA, file=self.entrega.alarme, exit=True)
         try:
@@ -130,37 +136,3 @@ class CodigoDoAluno(Codigo):
         with suppress(ValueError, AttributeError):  # ele pode ter fechado ou trocado a saída
             sys.stdout.flush()
         return self.entrega.saida.retirar()
-
-
-class SaidaCapturada(io.RawIOBase):
-    """A saída padrão do aluno. Aceita quaisquer bytes, mas só guarda o que cabe num desenho."""
-
-    def __init__(self) -> None:
-        self.linhas_restantes = 0
-        self._guardado = b""
-
-    def retirar(self) -> list[str]:
-        """Devolve as primeiras linhas guardadas e esquece todas."""
-        if not self._guardado:
-            return []
-        linhas = self._guardado.decode("utf-8", "replace").strip().splitlines()
-        linhas = linhas[: min(3, self.linhas_restantes)]
-        self.linhas_restantes -= len(linhas)
-        self._guardado = b""
-        return linhas
-
-    def write(self, dados: Any) -> int:
-        """Guarda os bytes, até um total de 300, e diz que escreveu todos."""
-        self._guardado += bytes(dados[: 300 - len(self._guardado)])
-        return len(dados)
-
-    def writable(self) -> bool:
-        """Diz que sim."""
-        return True
-
-    def fileno(self) -> int:
-        """Devolve o descritor da saída padrão, que isolamento.py joga fora."""
-        return 1
-
-    def close(self) -> None:
-        """Não fecha, porque a próxima vida usa a mesma saída."""

@@ -4,9 +4,12 @@ Nem o status nem a saída desse processo dizem o veredito, porque o aluno manda 
 está num arquivo que só é escrito no fim da correção. Isto protege de enganos, e não de má-fé.
 """
 
+import builtins
+import io
 import json
 import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -16,17 +19,21 @@ from contextlib import suppress
 from dataclasses import asdict
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from typing import IO, Any
 
+from app import PARTICIPANTES
 from comum.terminal import RAIZ
+from servico import tabelas
 from verificador.correcao import Resultado, corrigir
 from verificador.entrega import PACIENCIA, Entrega
 
+NOSSAS_PASTAS = [str(RAIZ / pasta) for pasta in ("microsservicos", "monolito", "tests")]
 MAX_MEMORIA = 2**30  # bytes; sem isto, um laço que enche uma lista derrubaria as outras correções
 
 
 def corrigir_isolado(arquivo: Path) -> Resultado:
     """Corrige o arquivo em outro processo e devolve o resultado, mesmo que esse processo morra."""
-    pastas = [str(RAIZ / pasta) for pasta in ("microsservicos", "monolito", "tests")]
+    variaveis = {"PYTHONPATH": os.pathsep.join(NOSSAS_PASTAS), "PYTHONHASHSEED": "0"}
     with TemporaryDirectory(ignore_cleanup_errors=True) as temporaria:
         with subprocess.Popen(
             [sys.executable, "-m", "verificador.isolamento", arquivo.absolute()],
@@ -34,7 +41,7 @@ def corrigir_isolado(arquivo: Path) -> Resultado:
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,
             cwd=temporaria,
-            env={**os.environ, "PYTHONPATH": os.pathsep.join(pastas), "PYTHONHASHSEED": "0"},
+            env=os.environ | variaveis,
             start_new_session=True,
         ) as processo:
             status = processo.wait()
@@ -71,12 +78,15 @@ def _matar_grupo(lider: int) -> None:
 def main() -> None:
     """Corrige o arquivo da linha de comando e deixa o resultado na pasta atual."""
     arquivo, pasta = Path(sys.argv.pop()), Path.cwd()
-    _preparar_processo()
+    _preparar_processo(pasta)
+    _preparar_imports(arquivo.parent)
     (pasta / "trabalho").mkdir()
     entrega = Entrega(arquivo, pasta / "trabalho", open(pasta / "alarme", "w", encoding="utf-8"))
     try:
         resultado = corrigir(entrega)
         entrega.esquecer()
+    except MemoryError:
+        resultado = Resultado("inconclusivo", "a memória acabou no meio da correção.")
     except BaseException as erro:
         resultado = Resultado("inconclusivo", f"o verificador falhou: {erro!r:.100}.")
     resultado.auxiliares = sorted(entrega.auxiliares)
@@ -84,18 +94,25 @@ def main() -> None:
     os._exit(0)  # sem esperar pelas threads nem pelo atexit do aluno
 
 
-def _preparar_processo() -> None:
+def _preparar_processo(pasta: Path) -> None:
     pipe = os.dup(0)
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)  # um input() acaba na hora
-    threading.Thread(target=_morrer_com_o_pai, args=(pipe,), daemon=True).start()
-    sys.dont_write_bytecode = True  # não deixa um __pycache__ na pasta do aluno
-    dormir = time.sleep
+    threading.Thread(target=_morrer_com_o_pai, args=(pipe, pasta), daemon=True).start()
+    dormir, abrir = time.sleep, open
 
     def pular_pausa(segundos: float, /) -> None:
         """Meio segundo para imitar a rede, repetido em milhares de vidas, levaria horas."""
         dormir(segundos if segundos >= PACIENCIA else 0)
 
+    def abrir_sem_tomar_a_saida(file: Any, *argumentos: Any, **opcoes: Any) -> IO[Any]:
+        """Um `open(sys.stdout.fileno())` fecharia, no fim de uma vida, a saída de todas."""
+        if file in (1, 2):
+            opcoes["closefd"] = False
+        arquivo: IO[Any] = abrir(file, *argumentos, **opcoes)
+        return arquivo
+
     time.sleep = pular_pausa  # type: ignore[assignment]
+    builtins.open = io.open = abrir_sem_tomar_a_saida  # type: ignore[assignment]
     if sys.platform == "linux":
         import resource
 
@@ -103,8 +120,22 @@ def _preparar_processo() -> None:
             resource.setrlimit(resource.RLIMIT_DATA, (MAX_MEMORIA, MAX_MEMORIA))
 
 
-def _morrer_com_o_pai(pipe: int) -> None:
+def _preparar_imports(pasta_do_aluno: Path) -> None:
+    """Um `import` procura no Python, depois na pasta do aluno e, por último, nas nossas.
+
+    Assim, o uuid.py de um colega não atrapalha ninguém, e um auxiliar pode se chamar rastro.py.
+    """
+    tabelas()  # importa os quatro serviços antes de o caminho mudar
+    for nome in "app", "validacao", *PARTICIPANTES:  # já importados, esconderiam um auxiliar
+        del sys.modules[nome]
+    do_python = [pasta for pasta in sys.path if pasta not in NOSSAS_PASTAS]
+    sys.path[:] = [*do_python, str(pasta_do_aluno), *NOSSAS_PASTAS]
+    sys.dont_write_bytecode = True  # não deixa um __pycache__ na pasta do aluno
+
+
+def _morrer_com_o_pai(pipe: int, pasta: Path) -> None:
     os.read(pipe, 1)
+    shutil.rmtree(pasta, ignore_errors=True)
     _matar_grupo(os.getpid())
     os._exit(1)
 

@@ -47,13 +47,12 @@ class Modelo2PC(Modelo[Estado]):
         """Devolve todos os jeitos de a próxima execução terminar."""
         if estado.acabou:
             return
-        yield from self._executar(estado, com_falhas, recupera=True)
+        yield from self.executar(estado, com_falhas, recupera=True)
         if self.travados(estado) and estado.iniciados < len(self.casos):
-            yield from self._executar(estado, com_falhas, recupera=False)
+            yield from self.executar(estado, com_falhas, recupera=False)
 
-    def _executar(
-        self, estado: Estado, com_falhas: bool, recupera: bool
-    ) -> list[Transicao[Estado]]:
+    def executar(self, estado: Estado, com_falhas: bool, recupera: bool) -> list[Transicao[Estado]]:
+        """Devolve a execução inteira e, depois, as que uma falha interrompe."""
         coordenador = self.iniciar_coordenador(estado)
         transicoes = coordenador.executar(partial(coordenador.rodar, recupera), com_falhas)
         for banco in coordenador.bancos:
@@ -114,11 +113,12 @@ class Coordenador(Programa[Estado]):
             recuperar(participantes, log)
         else:
             self.anotar(Acao.PULA_RECUPERACAO)
+        anteriores = self.casos[: self.iniciados]
         for caso in self.casos[self.iniciados :]:
             self.pedido = caso.id
             self.iniciados += 1
             conduzir(caso.com_total(), participantes, log)
-            if recupera:
+            if recupera or not any(map(caso.disputa_com, anteriores)):
                 self.atendidos |= {caso.id}
         self.acabou = recupera
 

@@ -11,7 +11,7 @@ from itertools import permutations
 from typing import NamedTuple
 
 from servico import tabelas
-from verificador.banco_em_memoria import Copia, copia_inicial
+from verificador.banco_em_memoria import Colunas, Copia, copia_inicial
 from verificador.casos import Caso
 from verificador.historia import Falha, Passo, Transicao, Violacao
 from verificador.modelo import Modelo
@@ -39,12 +39,22 @@ def perda_das_filas(destino: Estado) -> Transicao[Estado]:
 
 
 class ModeloSaga(Modelo[Estado]):
-    """A loja dos microsserviços. O código em teste é `processar_lote` e `responder`."""
+    """A loja dos microsserviços. O código em teste é `processar_lote` e `responder`.
+
+    sorteadas: as colunas em que ele grava sorteios, que não distinguem um estado de outro.
+    """
 
     arquitetura = "saga"
 
-    def __init__(self, codigo: Codigo, casos: Sequence[Caso], max_falhas: int | None = None):
+    def __init__(
+        self,
+        codigo: Codigo,
+        casos: Sequence[Caso],
+        max_falhas: int | None = None,
+        sorteadas: Colunas = frozenset(),
+    ):
         super().__init__(codigo, casos, max_falhas)
+        self.sorteadas = sorteadas
         # Cada falha pode repetir uma mensagem. Sem limite de falhas, as repetições contam como uma.
         self.max_repeticoes = 1 if max_falhas is None else 2
         self.recebe_varias_vezes = False  # se o código já pediu um segundo lote na mesma chamada
@@ -58,7 +68,7 @@ class ModeloSaga(Modelo[Estado]):
 
     def inicio(self) -> Estado:
         """Devolve os serviços com os dados iniciais, e as filas vazias."""
-        copias = {nome: copia_inicial(sql) for nome, sql in self.tabelas().items()}
+        copias = {nome: copia_inicial(sql, self.sorteadas) for nome, sql in self.tabelas().items()}
         return Estado(tuple(novo_processo(nome, copia, copia) for nome, copia in copias.items()))
 
     def transicoes(self, estado: Estado, com_falhas: bool) -> Iterator[Transicao[Estado]]:

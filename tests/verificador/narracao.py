@@ -190,33 +190,55 @@ def _o_que_aconteceu(desfecho: Desfecho, breve: bool = False) -> str:
         return f"{qual}{pediu}, e {sairam} da prateleira: sobram {conta.sobram}, de {conta.havia}"
     if violacao is Violacao.FIM_ERRADO:
         fim = f"terminou {conta.estado}" if conta.estado else "nem foi registrado"
+        if breve:
+            return f"{qual}o pedido de {cliente} {fim}" + (", e não devia" if conta.estado else "")
         return f"{qual}{pediu}, e o pedido, que devia terminar {caso.fim}, {fim}"
 
-    fatos = []
-    if not breve or conta.sairam or conta.pago:
-        fatos.append(f"da prateleira {sairam}")
-    fatos.append(f"{cliente} {'pagou' if conta.pago >= 0 else 'ganhou'} {reais(abs(conta.pago))}")
-    espera = _quem_espera(desfecho)
-    if conta.pacotes or not espera:
-        fatos.append("o pacote partiu" if conta.pacotes else "nada foi despachado")
-    if _so_pedidos_discorda(conta):
-        fatos.append(f"Pedidos diz {conta.estado or 'que não conhece o pedido'}")
-    if espera:
-        fatos.append(espera)
-    return f"{qual}{', '.join(fatos[:-1])}, e {fatos[-1]}"
+    estoque = f"da prateleira {sairam}"
+    dinheiro = f"{cliente} {'pagou' if conta.pago >= 0 else 'ganhou'} {reais(abs(conta.pago))}"
+    pacote = "o pacote partiu" if conta.pacotes else "nada foi despachado"
+    espera = _quem_espera(desfecho, breve)
+    desacordo = _desacordo_nos_registros(conta)
+    if not breve:
+        fatos = [
+            estoque,
+            dinheiro,
+            pacote if conta.pacotes or not espera else "",
+            desacordo,
+            espera,
+        ]
+    elif espera:
+        fatos = [espera]
+    elif desacordo:
+        fatos = [dinheiro, desacordo]
+    elif bool(conta.pago) != bool(conta.pacotes):
+        fatos = [dinheiro, pacote]
+    else:
+        fatos = [estoque, dinheiro]
+    *primeiros, ultimo = filter(None, fatos)
+    return f"{qual}{', '.join(primeiros)}, e {ultimo}" if primeiros else f"{qual}{ultimo}"
 
 
-def _so_pedidos_discorda(conta: Conta) -> bool:
+def _desacordo_nos_registros(conta: Conta) -> str:
+    """O que há de errado quando a prateleira, o saldo e o pacote concordam entre si, ou ""."""
     efeitos = conta.sairam, conta.pago, conta.pacotes
+    if all(efeitos) and conta.estado in ("cancelado", None):
+        return f"Pedidos diz {conta.estado or 'que não conhece o pedido'}"
+    if any(efeitos):
+        return ""
     if conta.estado == "concluido":
-        return not any(efeitos)
-    return conta.estado != "pendente" and all(efeitos)
+        return "Pedidos diz concluido"
+    if conta.reservas:
+        return "sobrou uma reserva"
+    return "sobrou uma cobrança" if conta.cobrancas else ""
 
 
-def _quem_espera(desfecho: Desfecho) -> str:
+def _quem_espera(desfecho: Desfecho, breve: bool) -> str:
     """Quem ficou travado ou esperando, e até quando, ou ""."""
     travados = [nome.capitalize() for nome in desfecho.travados]
-    if len(travados) > 1:
+    if breve and len(travados) > 2:
+        espera = f"{len(travados)} bancos ficam travados"
+    elif len(travados) > 1:
         espera = f"{', '.join(travados[:-1])} e {travados[-1]} ficam travados"
     elif travados:
         espera = f"{travados[0]} fica travado"

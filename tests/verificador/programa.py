@@ -44,8 +44,8 @@ class Codigo:
         return any(trecho is funcao.__code__ for funcao in self.funcoes)
 
     @contextmanager
-    def em_execucao(self) -> Iterator[None]:
-        """Envolve cada execução. As funções da própria loja não precisam de nenhum cuidado."""
+    def em_execucao(self, programa: str) -> Iterator[None]:
+        """Envolve cada execução do programa com este nome. As funções da loja não pedem nada."""
         yield
 
     def impresso(self) -> list[str]:
@@ -91,9 +91,9 @@ class Programa(ABC, Generic[E]):
         self._passos, self._falhas = [], []
         self._linhas_desde_a_gravacao = set()
         try:
-            with self.codigo.em_execucao(), self._rastrear():
+            with self.codigo.em_execucao(self.nome), self._rastrear():
                 trabalho()
-        except FalhaDoVerificador:
+        except (FalhaDoVerificador, MemoryError):  # a memória pode ter acabado por causa da busca
             raise
         except BaseException as excecao:  # o `quit()` de um aluno também conta
             erro = self.codigo.descrever(excecao)

@@ -93,6 +93,8 @@ class ServicoSimulado(Programa[Efeito]):
         self._conectar()
         for tarefa in processo.vida.tarefas:
             self.fazer(tarefa, com_falhas=False)
+        if self.banco.gravado != processo.gravado:  # desta vez, um sorteio deu outro resultado
+            self.banco.restaurar(processo.gravado, processo.no_disco)
 
     def fazer(self, tarefa: Tarefa, com_falhas: bool) -> list[Transicao[Efeito]]:
         """Devolve o efeito da tarefa inteira e, depois, o de cada falha no meio dela."""

@@ -1,0 +1,176 @@
+"""Histórias longas demais para a busca. Cada uma segue um roteiro, que diz o que falha e quando.
+
+A busca tenta tudo, e por isso só aguenta dois pedidos. Num roteiro não há escolhas, então cabem
+centenas. É assim que aparece uma variável que passa de um pedido ao outro, ou um limite que só um
+lote grande alcança. Como na busca, as histórias com menos falhas vêm primeiro.
+"""
+
+from collections.abc import Callable, Container, Iterator, Sequence
+from dataclasses import replace
+
+from servico import LOTE
+from verificador import modelo_2pc
+from verificador.balanco import TABELAS_DO_NEGOCIO
+from verificador.banco_em_memoria import Colunas
+from verificador.busca import MAX_TRANSICOES, continuar
+from verificador.casos import Caso
+from verificador.historia import Acao, Falha, Historia, Transicao, Violacao
+from verificador.modelo_saga import Estado, ModeloSaga, perda_das_filas
+from verificador.servico_simulado import Efeito, Mensagem, ServicoSimulado, Tarefa
+
+# --- a 2PC ---
+
+
+def com_duvida_antiga(modelo: modelo_2pc.Modelo2PC) -> Iterator[Historia[modelo_2pc.Estado]]:
+    """Devolve uma história para cada morte do primeiro pedido, só recuperado depois dos outros."""
+    so_o_primeiro = modelo_2pc.Modelo2PC(modelo.codigo, modelo.casos[:1])
+    for morte in so_o_primeiro.transicoes(modelo.inicio(), com_falhas=True):
+        if morte.falha is Falha.MORTE and modelo.travados(morte.destino):
+            (os_outros,) = modelo.executar(morte.destino, com_falhas=False, recupera=False)
+            yield continuar(modelo, Historia(modelo.inicio()).mais(morte).mais(os_outros))
+
+
+# --- a saga ---
+
+Morte = Transicao[Efeito]
+Momento = Callable[[list[Morte]], Morte]  # escolhe uma das mortes que podem acontecer num lote
+
+
+def com_cada_perda(modelo: ModeloSaga, juntos: bool = True) -> Iterator[Historia[Estado]]:
+    """Devolve a história sem falhas e, para cada lote, outra em que o RabbitMQ perde tudo ali.
+
+    Se o modelo permite mais falhas, a perda se repete sempre que a saga volta a esse ponto.
+    """
+    tranquilo = Roteiro(modelo)
+    yield tranquilo.seguir(juntos)
+    for vezes in range(1, (modelo.max_falhas or 0) + 1):
+        for lote in range(1, tranquilo.lotes + 1):
+            yield Roteiro(modelo, perdas=range(lote, lote * vezes + 1, lote)).seguir(juntos)
+
+
+def com_cada_morte(modelo: ModeloSaga) -> Iterator[Historia[Estado]]:
+    """Devolve a história sem falhas e, para cada lote, outra com uma morte antes de publicar."""
+    tranquilo = Roteiro(modelo)
+    yield tranquilo.seguir()
+    for lote in range(1, tranquilo.lotes + 1):
+        yield Roteiro(modelo, mortes={lote: _antes_de_publicar}).seguir()
+
+
+def com_lote_cheio(modelo: ModeloSaga) -> Iterator[Historia[Estado]]:
+    """Devolve a história sem falhas e mais duas, com uma falha assim que Estoque dá um ack."""
+    yield Roteiro(modelo).seguir()
+    yield Roteiro(modelo, mortes={1: _depois_do_primeiro_ack}).seguir()
+    yield Roteiro(modelo, perdas=[2]).seguir()
+
+
+def colunas_sorteadas(modelo: ModeloSaga) -> Colunas:
+    """Segue duas vezes o mesmo roteiro e devolve as colunas que saíram diferentes."""
+    primeira, segunda = (modelo.bancos(Roteiro(modelo).seguir().estado) for _ in range(2))
+    sorteadas = set()
+    for banco, repeticao in zip(primeira, segunda):
+        repetidas = repeticao.colunas()
+        for (tabela, posicao), valores in banco.colunas().items():
+            if tabela not in TABELAS_DO_NEGOCIO and valores != repetidas.get((tabela, posicao)):
+                sorteadas.add((tabela, posicao))
+    return frozenset(sorteadas)
+
+
+def _antes_de_publicar(mortes: list[Morte]) -> Morte:
+    return [morte for morte in mortes if not _ja_fez(morte, Acao.PUBLICA, Acao.REPUBLICA)][-1]
+
+
+def _depois_do_primeiro_ack(mortes: list[Morte]) -> Morte:
+    return next((morte for morte in mortes if _ja_fez(morte, Acao.DA_ACK)), mortes[-1])
+
+
+def _ja_fez(morte: Morte, *acoes: Acao) -> bool:
+    return any(passo.o_que in acoes for passo in morte.passos)
+
+
+class Roteiro:
+    """Os quatro serviços, vivos ao mesmo tempo, com filas que entregam por ordem de chegada.
+
+    Os lotes de todos são contados juntos, a partir de 1. perdas: os lotes que não chegam, porque o
+    RabbitMQ perde tudo. mortes: {lote: em que momento morre quem o trata}.
+    """
+
+    def __init__(
+        self,
+        modelo: ModeloSaga,
+        perdas: Container[int] = (),
+        mortes: dict[int, Momento] | None = None,
+    ):
+        self.modelo = modelo
+        self.perdas = perdas
+        self.mortes = mortes or {}
+        self.lotes = 0
+        self.mensagens: list[Mensagem] = []
+        self.historia = Historia(modelo.inicio())
+        self.servicos = {
+            processo.nome: ServicoSimulado(processo, modelo.codigo)
+            for processo in self.historia.estado.processos
+        }
+
+    def seguir(self, juntos: bool = True) -> Historia[Estado]:
+        """Atende os pedidos, `juntos` ou um de cada vez, e devolve a história, já julgada."""
+        casos = self.modelo.casos
+        for grupo in [casos] if juntos else [(caso,) for caso in casos]:
+            self._atender(grupo)
+            if self.historia.erro:
+                return self.historia
+            if self.mensagens:
+                return replace(self.historia, violacao=Violacao.CICLO)
+        violacao = self.modelo.violacao(self.historia.estado)
+        if not violacao and not self._publicou_todos_os_fins():
+            violacao = Violacao.FIM_NAO_PUBLICADO
+        return replace(self.historia, parada=True, violacao=violacao)
+
+    def _atender(self, casos: Sequence[Caso]) -> None:
+        for caso in casos:
+            self._fazer("pedidos", Tarefa(registrar=caso))
+        self._fazer("pedidos", Tarefa())
+        for _ in range(MAX_TRANSICOES):
+            if not self.mensagens or self.historia.erro:
+                return
+            self.lotes += 1
+            if self.lotes in self.perdas:
+                self._perder_filas()
+            else:
+                nome = self.mensagens[0].servico
+                fila = [mensagem for mensagem in self.mensagens if mensagem.servico == nome]
+                self._fazer(nome, Tarefa(lotes=(tuple(fila[:LOTE]),)), self.mortes.get(self.lotes))
+
+    def _perder_filas(self) -> None:
+        self.mensagens.clear()
+        self._anotar(perda_das_filas(self._estado()))
+        for nome in self.servicos:
+            self._fazer(nome, Tarefa(reconectar=True))
+        self._fazer("pedidos", Tarefa())
+
+    def _fazer(self, nome: str, tarefa: Tarefa, morre: Momento | None = None) -> None:
+        efeito, *falhas = self.servicos[nome].fazer(tarefa, com_falhas=morre is not None)
+        if morre and falhas:
+            efeito = morre([falha for falha in falhas if falha.falha is Falha.MORTE])
+            self.servicos[nome] = ServicoSimulado(efeito.destino.processo, self.modelo.codigo)
+        for mensagem in efeito.destino.saem:
+            self.mensagens.remove(mensagem)
+        self.mensagens += efeito.destino.entram
+        self._anotar(Transicao(self._estado(), efeito.passos, efeito.falha, efeito.erro))
+        if efeito.falha:
+            self._fazer(nome, Tarefa())  # se quem voltou é Pedidos, abre as sagas de novo
+
+    def _anotar(self, transicao: Transicao[Estado]) -> None:
+        if not self.historia.erro:  # a história acaba na primeira exceção
+            self.historia = self.historia.mais(transicao)
+
+    def _estado(self) -> Estado:
+        processos = [servico.resultado().processo for servico in self.servicos.values()]
+        return Estado(tuple(processos), tuple(self.mensagens))
+
+    def _publicou_todos_os_fins(self) -> bool:
+        publicados = {
+            (passo.pedido, passo.objeto)
+            for passo in self.historia.passos
+            if passo.o_que in (Acao.PUBLICA, Acao.REPUBLICA)
+        }
+        return all((caso.id, f"pedido.{caso.fim}") in publicados for caso in self.modelo.casos)
