@@ -95,9 +95,7 @@ def conferir_nome_da_loja(bancos: Banco) -> None:
         return
     with suppress(ErroDoRabbitMQ):  # sem RabbitMQ, não há a quem perguntar
         if contar_eventos(loja):
-            sair_com_erro(
-                f"as filas de LOJA={loja} têm eventos de outra loja. Use outro nome em LOJA"
-            )
+            sair_com_erro(f"as filas de LOJA={loja} têm eventos de outra loja. Use outro nome")
 
 
 class Lancador:

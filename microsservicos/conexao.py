@@ -76,9 +76,8 @@ def _ler_endereco(url: str) -> URLParameters:
         with suppress(ValueError, TypeError):
             endereco = URLParameters(url)
             endereco.heartbeat = 30  # segundos
-            endereco.blocked_connection_timeout = (
-                30  # sem memória ou disco, ele segura quem publica
-            )
+            # Com pouca memória ou pouco disco, o RabbitMQ segura quem publica.
+            endereco.blocked_connection_timeout = 30
             return endereco
     # O valor da variável e o erro do pika ficam fora da tela, porque podem mostrar a senha.
     sair_com_erro("RABBITMQ_URL não é um endereço AMQP. Use amqp://USUARIO:SENHA@MAQUINA:5672/")
