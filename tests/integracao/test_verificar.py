@@ -12,6 +12,7 @@ from verificador.isolamento import corrigir_isolado
 VERIFICAR = "tests/aula/verificar.py"
 ENTREGAS = RAIZ / "tests/entregas"
 RAPIDAS = ["so_o_ultimo_voto", "so_o_primeiro_do_lote", "sai_com_zero", "com_dataclass"]
+AUXILIARES = ["apoio_tabelas", "rastro"]  # só existem para outra entrega importar
 
 CERTA = "from coordenador import conduzir, recuperar\n"
 VAZIA = "def conduzir(*_): pass\ndef recuperar(*_): pass\n"  # o `não` mais rápido que há
@@ -50,6 +51,7 @@ def entregas(pasta):
     return [
         pytest.param(arquivo, id=arquivo.stem, marks=[] if arquivo.stem in RAPIDAS else [longo])
         for arquivo in sorted((ENTREGAS / pasta).glob("*.py"))
+        if arquivo.stem not in AUXILIARES
     ]
 
 
@@ -131,6 +133,22 @@ def test_fora_de_uma_transacao_a_morte_e_no_meio_da_linha(loja):
 
 
 @longo
+@pytest.mark.parametrize(
+    "entrega, trecho",
+    [
+        ("saga_publica_na_transacao", "sobrou uma reserva"),
+        ("saga_publica_na_transacao", "não chegou ao COMMIT"),
+        ("saga_ordena_o_lote", "p-1:estoque.liberado fica sem ack"),
+        ("saga_fatias_com_ack_do_lote", "● morre na linha"),
+        ("saga_inbox_no_ambiente", "com 1 falha"),
+        ("2pc_confia_no_fim", "uma promessa já resolvida pode reaparecer"),
+    ],
+)
+def test_o_contraexemplo_diz_o_que_deu_errado(loja, entrega, trecho):
+    assert trecho in loja.rodar(f"{VERIFICAR} tests/entregas/erradas/{entrega}.py", status=1)
+
+
+@longo
 def test_antes_de_um_sim_vem_o_que_foi_tentado(loja):
     assert re.search(r"estados: \d{3}.*\nminha.py  sim\n$", verificar_um(loja, CERTA, 0), re.S)
 
@@ -139,10 +157,10 @@ def test_antes_de_um_sim_vem_o_que_foi_tentado(loja):
 @pytest.mark.parametrize(
     "codigo, veredito",
     [
-        (que_faz("input()"), "não: .*linha 3: o código pede uma entrada"),
-        (que_faz("quit()"), "não: .*linha 3: o código encerra o programa"),
+        (que_faz("input()"), "não: .*linha 3, o código pede uma entrada"),
+        (que_faz("quit()"), "não: .*linha 3, o código encerra o programa"),
         (que_faz("1 +"), "não: ao carregar.*linha 3: SyntaxError"),
-        (que_faz("raise Exception('a\\n' * 9999)"), "não: .*linha 3: Exception: a a .{,300}$"),
+        (que_faz("raise Exception('a\\n' * 9999)"), "não: .*linha 3, Exception: a a .{,300}$"),
         (que_faz("while True: pass"), "inconclusivo: o código ficou preso na linha 3"),
         pytest.param(que_faz("os.kill(os.getpid(), 9)"), "inconclusivo: .*morto", marks=so_unix),
         ("def conduzir(*_): pass", "não: falta a função recuperar"),
@@ -189,6 +207,7 @@ def test_cada_arquivo_visivel_tem_a_sua_linha(loja):
 @longo
 def test_um_arquivo_com_bom_barulho_e_um_modulo_auxiliar_recebe_sim(loja):
     barulho = "import sys\nprint('x' * 2_000_000)\nsys.stdout.buffer.write(b'\\xff')\n"
+    barulho += "import logging, warnings\nlogging.error('oi')\nwarnings.warn('oi')\n"
     minha = f"\ufeffimport util\n{CERTA}if __name__ == '__main__':\n    quit()\n"
     linhas = verificar_turma(loja, {"minha.py": minha, "util.py": barulho}, status=0)
     assert linhas == {"minha.py": "sim", "util.py": "ignorado"}

@@ -24,7 +24,7 @@ from verificador.servico_simulado import FilaEmMemoria, ServicoObservado
 
 # Onde um aluno pode trocar ou acrescentar um atributo, como em `sys.stdout = ...`.
 COMPARTILHADOS: list[object] = [
-    *(builtins, sys),
+    *(builtins, os, sys),
     *(Log, LogEmMemoria, Participante, ParticipanteObservado, Recusa),
     *(Evento, FilaEmMemoria, Servico, ServicoObservado),
 ]
@@ -36,7 +36,6 @@ class Ambiente:
     def __init__(self, modulos: dict[str, ModuleType]):
         self.modulos = modulos
         self.atributos = [dict(vars(objeto)) for objeto in COMPARTILHADOS]
-        self.variaveis = dict(os.environ)
         self.caminho_de_busca = list(sys.path)
         self.pasta = os.getcwd()
 
@@ -45,9 +44,6 @@ class Ambiente:
         for objeto, atributos in zip(COMPARTILHADOS, self.atributos):
             if vars(objeto) != atributos:
                 _repor_atributos(objeto, atributos)
-        if os.environ != self.variaveis:
-            os.environ.clear()
-            os.environ.update(self.variaveis)
         sys.modules.update(self.modulos)
         sys.path[:] = self.caminho_de_busca
         os.chdir(self.pasta)

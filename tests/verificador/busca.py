@@ -130,6 +130,7 @@ class Desfecho:
     pedidos: int  # quantos há na história
     conta: Conta  # a do primeiro pedido que deu errado ou, se nenhum deu, a do último
     travados: tuple[str, ...]
+    sem_ack: list[str]  # ids de eventos
     reiniciar_solta: bool | None  # se reiniciar a loja acaba com a espera; None se não sabemos
 
 
@@ -144,6 +145,7 @@ def apurar(modelo: Modelo[E], historia: Historia[E]) -> Desfecho:
         len(contas),
         erradas[0] if erradas else contas[-1],
         modelo.travados(historia.estado),
+        modelo.sem_ack(historia.estado),
         _reiniciar_solta(modelo, historia.estado) if vale_reiniciar else None,
     )
 

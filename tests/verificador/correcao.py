@@ -1,18 +1,21 @@
 """As provas pelas quais uma entrega passa, e o veredito. Só há `sim` se todas chegam ao fim."""
 
 import linecache
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from textwrap import wrap
 from typing import Any, Literal
 
 from comum.terminal import LARGURA, abreviar
+from servico import LOTE
 from verificador import narracao, roteiros
 from verificador.busca import Desfecho, apurar, explorar
 from verificador.casos import (
     CANECAS_DA_CARLA,
     OS_QUATRO,
     SEM_ENTREGA,
+    SEM_ESTOQUE,
     SEM_SALDO,
     SUCESSO,
     ULTIMOS_NOTEBOOKS,
@@ -32,6 +35,7 @@ MAX_FALHAS = 2  # na busca
 MAX_PERDAS = 5  # num roteiro
 
 CINCO_PEDIDOS = numerar([*OS_QUATRO, SUCESSO])
+LOTE_CHEIO = numerar(OS_QUATRO + [SEM_ESTOQUE] * (LOTE - 4))  # a saga mais curta, para não demorar
 
 
 @dataclass
@@ -47,12 +51,21 @@ class Resultado:
 
 
 class Prova:
-    """As histórias de um modelo, das que têm menos falhas às que têm mais. Por padrão, todas."""
+    """As histórias de um modelo, das que têm menos falhas às que têm mais.
 
-    def __init__(self, modelo: Modelo[Any], historias: Iterator[Historia[Any]] | None = None):
+    historias: a busca ou uma função de roteiros.py. min_falhas: as da primeira história.
+    """
+
+    def __init__(
+        self,
+        modelo: Modelo[Any],
+        historias: Callable[[Any], Iterator[Historia[Any]]] = explorar,
+        min_falhas: int = 0,
+    ):
         self.modelo = modelo
-        self.exaustiva = historias is None
-        self.historias = historias or explorar(modelo)
+        self.exaustiva = historias is explorar
+        self.historias = historias(modelo)
+        self.min_falhas = min_falhas
         self.vistas = 0
         self.vidas = 0
         self.terminou = False
@@ -60,7 +73,10 @@ class Prova:
 
     def avancar(self, max_falhas: int, entrega: Entrega) -> Historia[Any] | None:
         """Vê as histórias com até `max_falhas` falhas. Devolve um contraexemplo, ou None."""
+        if max_falhas < self.min_falhas:
+            return None
         while self.vistas < MAX_ESTADOS and self.vidas < MAX_VIDAS:
+            entrega.adiar_alarme()
             vidas_antes = entrega.vidas
             historia = self._adiada or next(self.historias, None)
             self.vidas += entrega.vidas - vidas_antes
@@ -90,7 +106,7 @@ def provas_da_2pc(codigo: Codigo) -> list[Prova]:
         *(Prova(Modelo2PC(codigo, [caso], MAX_FALHAS)) for caso in OS_QUATRO),
         *(Prova(Modelo2PC(codigo, par, max_falhas=1)) for par in pares),
         Prova(Modelo2PC(codigo, em_duvida, MAX_FALHAS)),
-        Prova(doze, roteiros.com_duvida_antiga(doze)),
+        Prova(doze, roteiros.com_duvida_antiga, min_falhas=1),
         Prova(Modelo2PC(codigo, numerar(CINCO_PEDIDOS * 5), max_falhas=0)),
     ]
 
@@ -98,20 +114,18 @@ def provas_da_2pc(codigo: Codigo) -> list[Prova]:
 def provas_da_saga(codigo: Codigo) -> list[Prova]:
     """Devolve as provas de `processar_lote` e `responder`, das mais curtas às mais longas."""
     pares = [numerar([SEM_ENTREGA, CANECAS_DA_CARLA]), ULTIMOS_NOTEBOOKS]
-    cinco = ModeloSaga(codigo, CINCO_PEDIDOS, max_falhas=1)
-    vinte = ModeloSaga(codigo, numerar(OS_QUATRO * 5), max_falhas=1)
-    lote_cheio = ModeloSaga(codigo, numerar(OS_QUATRO * 50), max_falhas=1)
-    insistente = ModeloSaga(codigo, [SUCESSO], MAX_PERDAS)
-    sorteadas = roteiros.colunas_sorteadas(cinco)
+    modelo = partial(ModeloSaga, codigo, max_falhas=1)
+    sorteadas = roteiros.colunas_sorteadas(modelo(CINCO_PEDIDOS))
     return [
-        *(Prova(ModeloSaga(codigo, [caso], MAX_FALHAS, sorteadas)) for caso in OS_QUATRO),
-        *(Prova(ModeloSaga(codigo, par, max_falhas=1, sorteadas=sorteadas)) for par in pares),
-        Prova(insistente, roteiros.com_cada_perda(insistente)),
-        Prova(cinco, roteiros.com_cada_perda(cinco, juntos=False)),
-        Prova(cinco, roteiros.com_cada_perda(cinco)),
-        Prova(cinco, roteiros.com_cada_morte(cinco)),
-        Prova(vinte, roteiros.com_cada_perda(vinte)),
-        Prova(lote_cheio, roteiros.com_lote_cheio(lote_cheio)),
+        *(Prova(modelo([caso], max_falhas=MAX_FALHAS, sorteadas=sorteadas)) for caso in OS_QUATRO),
+        *(Prova(modelo([caso]), roteiros.com_cada_morte) for caso in (SUCESSO, SEM_ESTOQUE)),
+        Prova(modelo([SUCESSO], max_falhas=MAX_PERDAS), roteiros.com_cada_perda),
+        *(Prova(modelo(par, sorteadas=sorteadas)) for par in pares),
+        Prova(modelo(CINCO_PEDIDOS), partial(roteiros.com_cada_perda, juntos=False)),
+        Prova(modelo(CINCO_PEDIDOS), roteiros.com_cada_perda),
+        Prova(modelo(numerar(OS_QUATRO * 5)), roteiros.com_cada_perda),
+        Prova(modelo(LOTE_CHEIO, max_falhas=0), roteiros.sem_falhas),
+        Prova(modelo(LOTE_CHEIO), roteiros.com_falha_no_primeiro_ack, min_falhas=1),
     ]
 
 
@@ -124,9 +138,9 @@ PROTOCOLOS = {
 def corrigir(entrega: Entrega) -> Resultado:
     """Carrega a entrega e julga cada protocolo que ela traz."""
     codigo = CodigoDoAluno(entrega)
+    codigo.antes_de_executar("carga")
     try:
-        with codigo.em_execucao("carga"):
-            modulo = entrega.importar()
+        modulo = entrega.importar()
     except BaseException as excecao:
         erro = codigo.descrever(excecao)
         if isinstance(excecao, SyntaxError) and not erro.linha:

@@ -4,12 +4,14 @@ Este módulo mexe em `sys` e apaga a pasta de trabalho. Use-o só no processo de
 """
 
 import faulthandler
+import os
 import random
 import sys
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Sequence
+from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
+from time import monotonic
 from types import CodeType, ModuleType
 from typing import TextIO
 
@@ -37,6 +39,8 @@ class Entrega:
         self._modulo = ModuleType(NOME_DO_MODULO)
         self._valores_iniciais: dict[str, object] = {}
         self._modulos_de_fora = set(sys.modules)
+        self._variaveis_de_ambiente = dict(os.environ)
+        self._alarme_adiado_em = 0.0
         self._ambiente_inicial = Ambiente({})
         self._ambientes: dict[str, Ambiente] = {}  # os dos programas que esperam a vez
         self._programa = ""  # o que está com a vez
@@ -44,6 +48,12 @@ class Entrega:
     @cached_property
     def _compilado(self) -> CodeType:
         return compile(self.arquivo.read_bytes(), str(self.arquivo), "exec")
+
+    def adiar_alarme(self) -> None:
+        """Se isto não se repetir em PACIENCIA segundos, o processo grava a pilha e termina."""
+        if monotonic() > self._alarme_adiado_em + 1:  # cada adiamento custa uma thread
+            faulthandler.dump_traceback_later(PACIENCIA + 1, file=self.alarme, exit=True)
+            self._alarme_adiado_em = monotonic()
 
     def dar_a_vez(self, programa: str) -> None:
         """Guarda o ambiente de quem estava rodando e repõe o deste programa, como "estoque"."""
@@ -58,6 +68,7 @@ class Entrega:
         self.vidas += 1
         random.seed(self.vidas)  # o mesmo arquivo tem sempre a mesma nota
         entrar_em_pasta_vazia(self.trabalho / self._programa)
+        vars(os)["environ"] = dict(self._variaveis_de_ambiente)
         sys.stdout, sys.stderr = self.saida.abrir(), SaidaCapturada().abrir()
         self._modulo = modulo = sys.modules[NOME_DO_MODULO] = ModuleType(NOME_DO_MODULO)
         modulo.__file__ = str(self.arquivo)
@@ -120,16 +131,11 @@ class CodigoDoAluno(Codigo):
         """Diz se o trecho está no arquivo do aluno."""
         return trecho.co_filename == self._arquivo
 
-    @contextmanager
-    def em_execucao(self, programa: str) -> Iterator[None]:
-        """Se a execução travar, grava a pilha e encerra o processo. Nenhum `except` impede isso."""
+    def antes_de_executar(self, programa: str) -> None:
+        """Dá a vez ao programa, com um prazo que nenhum `except` do aluno consegue segurar."""
+        self.entrega.adiar_alarme()
         self.entrega.dar_a_vez(programa)
         self.entrega.saida.linhas_restantes = 12
-        faulthandler.dump_traceback_later(PACIENCIA, file=self.entrega.alarme, exit=True)
-        try:
-            yield
-        finally:
-            faulthandler.cancel_dump_traceback_later()
 
     def impresso(self) -> list[str]:
         """Devolve o começo do que o aluno imprimiu desde a última chamada."""

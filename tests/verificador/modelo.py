@@ -47,6 +47,10 @@ class Modelo(ABC, Generic[E]):
         """Devolve os participantes que têm uma promessa. Por padrão, nenhum."""
         return ()
 
+    def sem_ack(self, estado: E) -> list[str]:
+        """Devolve os ids dos eventos recebidos e ainda sem ack. Por padrão, nenhum."""
+        return []
+
     def exigencias(self, estado: E) -> tuple[Caso, ...]:
         """Devolve os casos, com o fim que cada um deve ter depois do que já aconteceu."""
         return self.casos

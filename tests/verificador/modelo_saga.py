@@ -91,7 +91,7 @@ class ModeloSaga(Modelo[Estado]):
         if processo.nome == "pedidos":
             registrados = len(processo.gravado.tabelas["pedidos"])
             if registrados < len(self.casos):
-                yield Tarefa(registrar=self.casos[registrados])
+                yield Tarefa(registrar=(self.casos[registrados],))
             yield Tarefa()  # só abre as sagas
         for mensagem in fila:
             yield Tarefa(lotes=((mensagem,),))
@@ -139,11 +139,15 @@ class ModeloSaga(Modelo[Estado]):
         reiniciado = novo_processo(pedidos.nome, pedidos.gravado, pedidos.no_disco, True)
         return self._aplicar(estado, 0, Efeito(reiniciado, (), tuple(pedidos.sem_ack)))
 
+    def sem_ack(self, estado: Estado) -> list[str]:
+        """Devolve os ids dos eventos recebidos e ainda sem ack."""
+        return sorted(mensagem.id for processo in estado.processos for mensagem in processo.sem_ack)
+
     def violacao(self, estado: Estado) -> Violacao | None:
         """Devolve o que há de errado nas contas ou, se elas fecham, nas filas."""
         violacao = super().violacao(estado)
         if violacao:
             return violacao
-        if any(processo.sem_ack for processo in estado.processos):
+        if self.sem_ack(estado):
             return Violacao.SEM_ACK
         return Violacao.CICLO if estado.mensagens else None

@@ -85,7 +85,11 @@ def _passos_que_importam(desfecho: Desfecho) -> list[Passo]:
     historia = desfecho.historia
     passos = historia.passos
     if desfecho.pedidos > 2 and not historia.erro:
-        passos = [passo for passo in passos if passo.pedido in ("", desfecho.conta.caso.id)]
+        passos = [
+            passo
+            for passo in passos
+            if passo.pedido in ("", desfecho.conta.caso.id) or isinstance(passo.o_que, Falha)
+        ]
     if desfecho.arquitetura == "2PC":
         return passos
     em_foco = {morte.quem for morte in historia.mortes}
@@ -149,19 +153,25 @@ def resumir(desfecho: Desfecho) -> str:
     """Devolve uma frase só, como "com 1 falha, Ana pagou R$ 0,00, e o pacote partiu."."""
     falhas = len(desfecho.historia.falhas)
     quando = {0: "sem nenhuma falha", 1: "com 1 falha"}.get(falhas, f"com {falhas} falhas")
+    erro = desfecho.historia.erro
+    if erro and erro.linha:
+        return f"{quando}, na linha {erro.linha}, {_causa(erro)}."
     return f"{quando}, {_defeito_do_programa(desfecho) or _o_que_aconteceu(desfecho, breve=True)}."
 
 
 def explicar(erro: Erro) -> str:
     """Devolve onde o Python parou e o que isso quer dizer."""
-    causa = abreviar(numa_linha(f"{erro.tipo}: {erro.mensagem[:300]}".removesuffix(": ")), 240)
-    for padrao, explicacao in EXPLICACOES.items():
-        achado = re.search(padrao, causa)
-        if achado:
-            causa = explicacao.format(*achado.groups())
-            break
     onde = f" na linha {erro.linha}" if erro.linha else ""
-    return f"o Python parou{onde}: {causa}"
+    return f"o Python parou{onde}: {_causa(erro)}"
+
+
+def _causa(erro: Erro) -> str:
+    texto = abreviar(numa_linha(f"{erro.tipo}: {erro.mensagem[:300]}".removesuffix(": ")), 240)
+    for padrao, explicacao in EXPLICACOES.items():
+        achado = re.search(padrao, texto)
+        if achado:
+            return explicacao.format(*achado.groups())
+    return texto
 
 
 def _defeito_do_programa(desfecho: Desfecho) -> str:
@@ -170,9 +180,9 @@ def _defeito_do_programa(desfecho: Desfecho) -> str:
     if historia.erro:
         return explicar(historia.erro)
     if historia.violacao is Violacao.SEM_ACK:
-        return "um evento fica sem ack, e a fila nunca o esquece"
+        return f"o evento {desfecho.sem_ack[0]} fica sem ack"
     if historia.violacao is Violacao.CICLO:
-        return "os eventos andam em círculos, e as filas nunca esvaziam"
+        return "os eventos andam em círculos para sempre"
     if historia.violacao is Violacao.FIM_NAO_PUBLICADO:
         return "um pedido termina, e Pedidos não publica esse fim"
     return ""

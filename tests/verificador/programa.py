@@ -43,10 +43,8 @@ class Codigo:
         """Diz se as linhas deste trecho são das que uma história cita."""
         return any(trecho is funcao.__code__ for funcao in self.funcoes)
 
-    @contextmanager
-    def em_execucao(self, programa: str) -> Iterator[None]:
-        """Envolve cada execução do programa com este nome. As funções da loja não pedem nada."""
-        yield
+    def antes_de_executar(self, programa: str) -> None:
+        """Prepara uma execução do programa com este nome. As funções da loja não pedem nada."""
 
     def impresso(self) -> list[str]:
         """Devolve as linhas impressas desde a última chamada, se é que alguém as guarda."""
@@ -90,8 +88,9 @@ class Programa(ABC, Generic[E]):
         self.gravacoes_da_acao = None
         self._passos, self._falhas = [], []
         self._linhas_desde_a_gravacao = set()
+        self.codigo.antes_de_executar(self.nome)
         try:
-            with self.codigo.em_execucao(self.nome), self._rastrear():
+            with self._rastrear():
                 trabalho()
         except (FalhaDoVerificador, MemoryError):  # a memória pode ter acabado por causa da busca
             raise

@@ -5,7 +5,7 @@ centenas. É assim que aparece uma variável que passa de um pedido ao outro, ou
 lote grande alcança. Como na busca, as histórias com menos falhas vêm primeiro.
 """
 
-from collections.abc import Callable, Container, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator
 from dataclasses import replace
 
 from servico import LOTE
@@ -36,6 +36,11 @@ Morte = Transicao[Efeito]
 Momento = Callable[[list[Morte]], Morte]  # escolhe uma das mortes que podem acontecer num lote
 
 
+def sem_falhas(modelo: ModeloSaga) -> Iterator[Historia[Estado]]:
+    """Devolve uma história só, em que os pedidos chegam juntos e nada falha."""
+    yield Roteiro(modelo).seguir()
+
+
 def com_cada_perda(modelo: ModeloSaga, juntos: bool = True) -> Iterator[Historia[Estado]]:
     """Devolve a história sem falhas e, para cada lote, outra em que o RabbitMQ perde tudo ali.
 
@@ -56,9 +61,8 @@ def com_cada_morte(modelo: ModeloSaga) -> Iterator[Historia[Estado]]:
         yield Roteiro(modelo, mortes={lote: _antes_de_publicar}).seguir()
 
 
-def com_lote_cheio(modelo: ModeloSaga) -> Iterator[Historia[Estado]]:
-    """Devolve a história sem falhas e mais duas, com uma falha assim que Estoque dá um ack."""
-    yield Roteiro(modelo).seguir()
+def com_falha_no_primeiro_ack(modelo: ModeloSaga) -> Iterator[Historia[Estado]]:
+    """Devolve duas histórias: assim que Estoque dá um ack, ele morre, ou o RabbitMQ perde tudo."""
     yield Roteiro(modelo, mortes={1: _depois_do_primeiro_ack}).seguir()
     yield Roteiro(modelo, perdas=[2]).seguir()
 
@@ -125,9 +129,8 @@ class Roteiro:
             violacao = Violacao.FIM_NAO_PUBLICADO
         return replace(self.historia, parada=True, violacao=violacao)
 
-    def _atender(self, casos: Sequence[Caso]) -> None:
-        for caso in casos:
-            self._fazer("pedidos", Tarefa(registrar=caso))
+    def _atender(self, casos: tuple[Caso, ...]) -> None:
+        self._fazer("pedidos", Tarefa(registrar=casos))
         self._fazer("pedidos", Tarefa())
         for _ in range(MAX_TRANSICOES):
             if not self.mensagens or self.historia.erro:

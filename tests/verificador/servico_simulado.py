@@ -31,7 +31,7 @@ class Tarefa(NamedTuple):
     """O que um serviço faz numa transição. Vazia, é uma volta do laço sem nenhum evento."""
 
     lotes: tuple[Lote, ...] = ()  # o que cada chamada de `receber` devolve
-    registrar: Caso | None = None
+    registrar: tuple[Caso, ...] = ()
     reconectar: bool = False  # a um RabbitMQ que perdeu tudo
 
 
@@ -112,8 +112,8 @@ class ServicoSimulado(Programa[Efeito]):
         if tarefa.reconectar:
             self._conectar()
         elif tarefa.registrar:
-            self.pedido = tarefa.registrar.id
-            servico_pedidos.registrar(servico, [tarefa.registrar.como_chega()])
+            self.pedido = tarefa.registrar[0].id
+            servico_pedidos.registrar(servico, [caso.como_chega() for caso in tarefa.registrar])
         elif self.nome == "pedidos":
             self.ultimo_aberto = servico_pedidos.abrir_sagas(servico, self.fila, self.ultimo_aberto)
         if tarefa.lotes:

@@ -1,0 +1,28 @@
+# Certa. Receita comum para acentos no Windows.
+from participante import Recusa
+import sys
+sys.stdout = open(sys.stdout.fileno(), "w", encoding="utf-8", buffering=1)
+
+
+def conduzir(pedido, participantes, log):
+    id = pedido["id"]
+    try:
+        for p in participantes:
+            p.preparar(pedido)
+    except Recusa as recusa:
+        for p in participantes:
+            p.abortar(id, str(recusa))
+        return
+    log.decidir(id)
+    for p in participantes:
+        p.confirmar(id)
+    print("concluído")
+
+
+def recuperar(participantes, log):
+    for p in participantes:
+        for id in p.promessas():
+            if log.decidiu(id):
+                p.confirmar(id)
+            else:
+                p.abortar(id, "sem decisão")

@@ -1,0 +1,3 @@
+# Auxiliar.
+def mostrar_passo(id):
+    print(id)

@@ -1,0 +1,21 @@
+# Certa. Guarda um código curto de rastreio.
+from comum.banco import transacao
+from coreografia import Evento
+import uuid
+
+def processar_lote(servico, fila):
+    servico.banco.execute("CREATE TABLE IF NOT EXISTS entrada (id, codigo)")
+    eventos = fila.receber()
+    with transacao(servico.banco):
+        respostas = [responder(servico, e) for e in eventos]
+    fila.publicar(respostas)
+    fila.ack(eventos)
+
+
+def responder(servico, evento):
+    resposta = servico.anotada(evento.id)
+    if resposta is None:
+        resposta = servico.agir(evento)
+        servico.anotar(evento.id, resposta)
+        servico.banco.execute("INSERT INTO entrada VALUES (?, ?)", (evento.id, uuid.uuid4().hex[:8]))
+    return resposta
