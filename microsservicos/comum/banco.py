@@ -41,6 +41,7 @@ def abrir(arquivo: Path, tabelas: str) -> Banco:
     conferir_arquivo(arquivo, pasta)
     # Se outro programa está gravando no banco, este espera até um minuto.
     banco = sqlite3.connect(arquivo, timeout=60, isolation_level=None)
+    banco.execute("PRAGMA page_size = 1024")  # bytes; cada COMMIT grava páginas inteiras
     if _tabelas_mudaram(banco, tabelas):
         sair_com_erro(
             f"{arquivo} foi criado com outras tabelas. Para começar do zero:\n"
