@@ -75,7 +75,7 @@ class CoordenadorDoDegrau(modelo_2pc.Coordenador):
             funcao(*[argumentos[nome] for nome in signature(funcao).parameters])
             self.atendidos |= {self.pedido}
         except Recusa:
-            self.anotar(Acao.AGE, objeto="parou, porque ninguém trata a recusa")
+            self.marcar_passo(Acao.AGE, objeto="parou, porque ninguém trata a recusa")
 
 
 class ParticipanteDoDegrau(modelo_2pc.ParticipanteObservado):
@@ -96,16 +96,16 @@ class ParticipanteDoDegrau(modelo_2pc.ParticipanteObservado):
         try:
             self.negocio.prometer(self.banco, pedido)
         except Recusa as recusa:
-            self._anotar(Acao.VOTA_NAO, objeto=str(recusa))
+            self._marcar_passo(Acao.VOTA_NAO, objeto=str(recusa))
             raise
         self.negocio.cumprir(self.banco, pedido)
-        self._anotar(Acao.OBEDECE, objeto="fazer")
+        self._marcar_passo(Acao.OBEDECE, objeto="fazer")
 
     def desistir(self, id: str) -> None:
         """Desfaz a promessa, se há uma, sem ninguém mandar."""
         if id in self.promessas():
             Participante.abortar(self, id, "cansou de esperar")
-            self._anotar(Acao.AGE, objeto="desiste")
+            self._marcar_passo(Acao.AGE, objeto="desiste")
 
 
 # --- a saga, com filas ---
@@ -174,7 +174,7 @@ class PedidosQueManda(Programa[Bancos]):
 
     def __init__(self, codigo: Codigo, copias: Bancos):
         super().__init__("pedidos", codigo)
-        self.bancos = [BancoEmMemoria(copia, copia, self.pode_morrer) for copia in copias]
+        self.bancos = [BancoEmMemoria(copia, copia, self.ponto_de_falha) for copia in copias]
 
     def rodar(self) -> None:
         """Grava o pedido e chama a função do degrau."""
@@ -204,5 +204,7 @@ class ServicoMandado(Servico):
         """Age, grava e devolve a resposta."""
         with transacao(self.banco):
             resposta = super().agir(evento)
-        self._programa.anotar(Acao.OBEDECE, quem=self.nome, objeto=self.ouve[evento.tipo].__name__)
+        self._programa.marcar_passo(
+            Acao.OBEDECE, quem=self.nome, objeto=self.ouve[evento.tipo].__name__
+        )
         return resposta

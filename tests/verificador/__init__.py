@@ -3,7 +3,10 @@
 A partir de cada estado da loja, ele tenta tudo o que pode acontecer, inclusive uma morte antes de
 cada gravação, e procura um contraexemplo. É o que o TLC faz com uma especificação em TLA+ (Yu,
 Manolios e Lamport, "Model Checking TLA+ Specifications", CHARME 1999). Aqui, a especificação é o
-próprio código. Leia nesta ordem:
+próprio código.
+
+Uma vida vai do início de um programa até a morte dele. `Programa` é uma vida rodando, e `Processo`
+é o retrato de um serviço entre duas tarefas. Leia nesta ordem:
 
     historia.py           os registros: passo, transição, história
     modelo.py             o que a busca pede de uma loja; balanco.py confere as contas

@@ -142,7 +142,8 @@ class BancoEmMemoria(sqlite3.Connection):
     """Uma conexão nova, como a de um programa que acabou de começar.
 
     gravado: o que resiste a uma morte. no_disco: o que resiste a uma queda de energia.
-    antes_de_gravar: é chamada a cada COMMIT que muda algo, quando os dois ainda são os de antes.
+    antes_de_gravar: é chamada logo depois de cada COMMIT que muda algo, mas antes de atualizar
+    `gravado` e `no_disco`. Para o modelo, a gravação ainda não aconteceu.
     """
 
     def __init__(self, gravado: Copia, no_disco: Copia, antes_de_gravar: Callable[[], None]):

@@ -1,8 +1,8 @@
 """A busca: visita cada estado de um modelo uma vez, pela história mais simples que leva a ele.
 
 É o algoritmo de Dijkstra ("A Note on Two Problems in Connexion with Graphs", 1959). O custo de uma
-história é o número de falhas e, no empate, o comprimento. Por isso, o primeiro contraexemplo que a
-busca acha é o que tem menos falhas.
+história é o número de falhas, depois quantas são piores do que uma morte e, por fim, o comprimento.
+Por isso, o primeiro contraexemplo que a busca acha é o que tem menos falhas.
 """
 
 from collections.abc import Container, Iterator
@@ -131,7 +131,7 @@ class Desfecho:
     conta: Conta  # a do primeiro pedido que deu errado ou, se nenhum deu, a do último
     travados: tuple[str, ...]
     sem_ack: list[str]  # ids de eventos
-    reiniciar_solta: bool | None  # se reiniciar a loja acaba com a espera; None se não sabemos
+    reiniciar_resolve: bool | None  # se reiniciar a loja acaba com a espera; None se não sabemos
 
 
 def apurar(modelo: Modelo[E], historia: Historia[E]) -> Desfecho:
@@ -146,10 +146,10 @@ def apurar(modelo: Modelo[E], historia: Historia[E]) -> Desfecho:
         erradas[0] if erradas else contas[-1],
         modelo.travados(historia.estado),
         modelo.sem_ack(historia.estado),
-        _reiniciar_solta(modelo, historia.estado) if vale_reiniciar else None,
+        _reiniciar_resolve(modelo, historia.estado) if vale_reiniciar else None,
     )
 
 
-def _reiniciar_solta(modelo: Modelo[E], estado: E) -> bool | None:
+def _reiniciar_resolve(modelo: Modelo[E], estado: E) -> bool | None:
     reiniciada = continuar(modelo, Historia(modelo.reiniciar(estado)))
     return not modelo.alguem_espera(reiniciada.estado) if reiniciada.parada else None

@@ -163,7 +163,7 @@ def corrigir(entrega: Entrega) -> Resultado:
 
 def _aplicar(provas: list[Prova], entrega: Entrega) -> Resultado:
     """Faz todas as provas sem falhas, depois todas com uma, e assim por diante."""
-    for falhas in range(MAX_PERDAS + 1):
+    for falhas in range(max(MAX_FALHAS, MAX_PERDAS) + 1):
         for prova in provas:
             contraexemplo = prova.avancar(falhas, entrega)
             if contraexemplo:

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from enum import Enum, auto
 from typing import Generic, NamedTuple, TypeVar
 
-E = TypeVar("E")  # um estado da loja; cada modelo tem o seu tipo
+E = TypeVar("E")  # um estado da loja ou, num serviço sozinho, o Efeito de uma tarefa
 
 
 class Acao(Enum):
@@ -86,7 +86,7 @@ class Transicao(Generic[E]):
 
 @dataclass(slots=True)
 class Historia(Generic[E]):
-    """As transições do estado inicial até `estado`. Com uma violação, é um contraexemplo."""
+    """As transições (trace) do início até `estado`. Com uma violação, é um contraexemplo."""
 
     estado: E
     transicoes: tuple[Transicao[E], ...] = ()

@@ -29,7 +29,7 @@ class Estado(NamedTuple):
     discos: tuple[Copia, ...]  # o que sobraria de cada banco numa queda de energia
     log: tuple[str, ...] = ()
     iniciados: int = 0  # quantos pedidos já chegaram a `conduzir`
-    atendidos: frozenset[str] = frozenset()  # os que foram até o fim sem nada no caminho
+    atendidos: frozenset[str] = frozenset()  # os conduzidos sem morte nem trava de outro
     acabou: bool = False  # se a última execução recuperou e terminou sem morrer
 
 
@@ -93,7 +93,7 @@ class Coordenador(Programa[Estado]):
         super().__init__("coordenador", modelo.codigo)
         self.casos = modelo.casos
         self.bancos = [
-            BancoEmMemoria(gravado, no_disco, self.pode_morrer)
+            BancoEmMemoria(gravado, no_disco, self.ponto_de_falha)
             for gravado, no_disco in zip(estado.bancos, estado.discos)
         ]
         self.linhas_do_log = estado.log
@@ -112,7 +112,7 @@ class Coordenador(Programa[Estado]):
         if recupera:
             recuperar(participantes, log)
         else:
-            self.anotar(Acao.PULA_RECUPERACAO)
+            self.marcar_passo(Acao.PULA_RECUPERACAO)
         anteriores = self.casos[: self.iniciados]
         for caso in self.casos[self.iniciados :]:
             self.pedido = caso.id
@@ -148,31 +148,31 @@ class Coordenador(Programa[Estado]):
 
 
 class ParticipanteObservado(Participante):
-    """Um participante de verdade, que anota cada passo."""
+    """Um participante de verdade, que marca cada passo."""
 
     def __init__(self, nome: str, banco: Banco, coordenador: Coordenador):
         super().__init__(nome, PARTICIPANTES[nome], banco)
-        self._anotar = partial(coordenador.anotar, quem=nome)
+        self._marcar_passo = partial(coordenador.marcar_passo, quem=nome)
 
     def preparar(self, pedido: Pedido) -> None:
-        """Prepara e anota o voto."""
+        """Prepara e marca o passo."""
         try:
             super().preparar(pedido)
         except Recusa as recusa:
-            self._anotar(Acao.VOTA_NAO, pedido["id"], objeto=str(recusa))
+            self._marcar_passo(Acao.VOTA_NAO, pedido["id"], objeto=str(recusa))
             raise
         travas = ", ".join(self.negocio.o_que_trava(pedido))
-        self._anotar(Acao.VOTA_SIM, pedido["id"], objeto=travas)
+        self._marcar_passo(Acao.VOTA_SIM, pedido["id"], objeto=travas)
 
     def confirmar(self, id: str) -> None:
-        """Confirma e anota."""
+        """Confirma e marca o passo."""
         super().confirmar(id)
-        self._anotar(Acao.OBEDECE, id, objeto="confirmar")
+        self._marcar_passo(Acao.OBEDECE, id, objeto="confirmar")
 
     def abortar(self, id: str, motivo: str) -> None:
-        """Aborta e anota."""
+        """Aborta e marca o passo."""
         super().abortar(id, motivo)
-        self._anotar(Acao.OBEDECE, id, objeto="abortar")
+        self._marcar_passo(Acao.OBEDECE, id, objeto="abortar")
 
 
 class LogEmMemoria(Log):
@@ -182,9 +182,9 @@ class LogEmMemoria(Log):
         self._coordenador = coordenador
 
     def decidiu(self, id: str) -> bool:
-        """Diz se o log tem CONFIRMAR para este pedido e anota a resposta."""
+        """Diz se o log tem CONFIRMAR para este pedido e marca o passo."""
         decidido = super().decidiu(id)
-        self._coordenador.anotar(Acao.ACHA_DECISAO if decidido else Acao.NAO_ACHA_DECISAO, id)
+        self._coordenador.marcar_passo(Acao.ACHA_DECISAO if decidido else Acao.NAO_ACHA_DECISAO, id)
         return decidido
 
     def linhas(self) -> list[str]:
@@ -194,10 +194,10 @@ class LogEmMemoria(Log):
     def forcar(self, linha: str) -> None:
         """Acrescenta a linha, se o programa não morrer antes."""
         texto = str(linha)
-        self._coordenador.pode_morrer()
+        self._coordenador.ponto_de_falha()
         self._coordenador.linhas_do_log += tuple(texto.splitlines())
         id, _, decisao = texto.partition(" ")
         if decisao == "CONFIRMAR":
-            self._coordenador.anotar(Acao.DECIDE, id)
+            self._coordenador.marcar_passo(Acao.DECIDE, id)
         else:
-            self._coordenador.anotar(Acao.FORCA_LINHA, objeto=texto)
+            self._coordenador.marcar_passo(Acao.FORCA_LINHA, objeto=texto)

@@ -60,7 +60,7 @@ class ModeloSaga(Modelo[Estado]):
         self.recebe_varias_vezes = False  # se o código já pediu um segundo lote na mesma chamada
         # Um serviço aparece na mesma situação em muitos estados, e basta rodá-lo uma vez.
         self._efeitos_da_tarefa = cache(self._fazer)
-        self._efeitos_da_fila = cache(self._fazer_de_tudo)
+        self._efeitos_da_fila = cache(self._fazer_cada_tarefa)
 
     def tabelas(self) -> dict[str, str]:
         """Devolve {serviço: o SQL das tabelas dele}."""
@@ -77,14 +77,14 @@ class ModeloSaga(Modelo[Estado]):
             fila = tuple(
                 mensagem for mensagem in estado.mensagens if mensagem.servico == processo.nome
             )
-            for efeito in self._efeitos_da_fila(processo, fila, com_falhas):
-                destino = self._aplicar(estado, posicao, efeito.destino)
-                yield Transicao(destino, efeito.passos, efeito.falha, efeito.erro)
+            for transicao in self._efeitos_da_fila(processo, fila, com_falhas):
+                destino = self._aplicar(estado, posicao, transicao.destino)
+                yield Transicao(destino, transicao.passos, transicao.falha, transicao.erro)
         if com_falhas and estado.mensagens:
             reconectados = []
             for processo in estado.processos:
-                (efeito,) = self._efeitos_da_tarefa(processo, Tarefa(reconectar=True), False)
-                reconectados.append(efeito.destino.processo)
+                (transicao,) = self._efeitos_da_tarefa(processo, Tarefa(reconectar=True), False)
+                reconectados.append(transicao.destino.processo)
             yield perda_das_filas(Estado(tuple(reconectados)))
 
     def _tarefas(self, processo: Processo, fila: Lote) -> Iterator[Tarefa]:
@@ -109,7 +109,7 @@ class ModeloSaga(Modelo[Estado]):
         self.recebe_varias_vezes |= servico.pediu_mais
         return efeitos
 
-    def _fazer_de_tudo(
+    def _fazer_cada_tarefa(
         self, processo: Processo, fila: Lote, com_falhas: bool
     ) -> list[Transicao[Efeito]]:
         """Os efeitos de todas as tarefas que o serviço pode fazer com esta fila."""

@@ -256,7 +256,9 @@ def _quem_espera(desfecho: Desfecho, breve: bool) -> str:
         espera = "o pedido espera"
     else:
         return ""
-    if desfecho.reiniciar_solta is None:
+    if desfecho.reiniciar_resolve is None:
         return espera
-    ate_quando = ATE_REINICIAR[desfecho.arquitetura] if desfecho.reiniciar_solta else "para sempre"
+    ate_quando = (
+        ATE_REINICIAR[desfecho.arquitetura] if desfecho.reiniciar_resolve else "para sempre"
+    )
     return f"{espera} {ate_quando}"

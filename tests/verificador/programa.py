@@ -96,24 +96,24 @@ class Programa(ABC, Generic[E]):
             raise
         except BaseException as excecao:  # o `quit()` de um aluno também conta
             erro = self.codigo.descrever(excecao)
-            self._anotar_impresso()
+            self._marcar_impresso()
             fim = self._passo(Acao.LEVANTA_EXCECAO)._replace(linha=erro.linha)
             return [Transicao(self.resultado(), (*self._passos, fim), erro=erro)]
-        self.pode_morrer()
+        self.ponto_de_falha()
         return [Transicao(self.resultado(), tuple(self._passos)), *self._falhas]
 
-    def anotar(self, acao: Acao, pedido: object = "", **campos: str) -> None:
-        """Anota um passo, na linha que está rodando. campos: `quem`, `objeto` ou `corpo`."""
+    def marcar_passo(self, acao: Acao, pedido: object = "", **campos: str) -> None:
+        """Marca um passo, na linha que está rodando. campos: `quem`, `objeto` ou `corpo`."""
         if len(self._passos) > MAX_PASSOS:
             raise LacoSemFim
         self.gravacoes_da_acao = None
         self.pedido = str(pedido) or self.pedido
-        self._anotar_impresso()
+        self._marcar_impresso()
         self._passos.append(self._passo(acao, **campos))
 
-    def pode_morrer(self) -> None:
+    def ponto_de_falha(self) -> None:
         """Marca o instante antes de uma gravação, de uma publicação ou de um ack."""
-        self._anotar_impresso()
+        self._marcar_impresso()
         if not self._com_falhas:
             return
         if len(self._falhas) > MAX_PASSOS:
@@ -138,7 +138,7 @@ class Programa(ABC, Generic[E]):
         linha = quadro.f_lineno if quadro else 0
         return Passo(quem or self.nome, o_que, self.pedido, linha, objeto, corpo, self.travados())
 
-    def _anotar_impresso(self) -> None:
+    def _marcar_impresso(self) -> None:
         for texto in self.codigo.impresso():
             self._passos.append(Passo(self.nome, Acao.IMPRIME, self.pedido, objeto=texto))
 

@@ -145,24 +145,26 @@ class Roteiro:
 
     def _perder_filas(self) -> None:
         self.mensagens.clear()
-        self._anotar(perda_das_filas(self._estado()))
+        self._acrescentar(perda_das_filas(self._estado()))
         for nome in self.servicos:
             self._fazer(nome, Tarefa(reconectar=True))
         self._fazer("pedidos", Tarefa())
 
     def _fazer(self, nome: str, tarefa: Tarefa, morre: Momento | None = None) -> None:
-        efeito, *falhas = self.servicos[nome].fazer(tarefa, com_falhas=morre is not None)
+        transicao, *falhas = self.servicos[nome].fazer(tarefa, com_falhas=morre is not None)
         if morre and falhas:
-            efeito = morre([falha for falha in falhas if falha.falha is Falha.MORTE])
-            self.servicos[nome] = ServicoSimulado(efeito.destino.processo, self.modelo.codigo)
-        for mensagem in efeito.destino.saem:
+            transicao = morre([falha for falha in falhas if falha.falha is Falha.MORTE])
+            self.servicos[nome] = ServicoSimulado(transicao.destino.processo, self.modelo.codigo)
+        for mensagem in transicao.destino.saem:
             self.mensagens.remove(mensagem)
-        self.mensagens += efeito.destino.entram
-        self._anotar(Transicao(self._estado(), efeito.passos, efeito.falha, efeito.erro))
-        if efeito.falha:
+        self.mensagens += transicao.destino.entram
+        self._acrescentar(
+            Transicao(self._estado(), transicao.passos, transicao.falha, transicao.erro)
+        )
+        if transicao.falha:
             self._fazer(nome, Tarefa())  # se quem voltou é Pedidos, abre as sagas de novo
 
-    def _anotar(self, transicao: Transicao[Estado]) -> None:
+    def _acrescentar(self, transicao: Transicao[Estado]) -> None:
         if not self.historia.erro:  # a história acaba na primeira exceção
             self.historia = self.historia.mais(transicao)
 

@@ -53,7 +53,7 @@ class Processo:
     vida: Vida = field(compare=False)
     sem_ack: frozenset[Mensagem] = frozenset()  # a fila só as entrega de novo depois de uma morte
     ultimo_aberto: int = 0  # o de `abrir_sagas`, em Pedidos
-    reiniciado: bool = False  # se morreu e ainda não tratou nenhum lote
+    reiniciado: bool = False  # para a busca distinguir quem acabou de perder as variáveis
 
     def __hash__(self) -> int:
         return self._hash
@@ -83,7 +83,7 @@ class ServicoSimulado(Programa[Efeito]):
     def __init__(self, processo: Processo, codigo: Codigo):
         super().__init__(processo.nome, codigo)
         self.vida = processo.vida._replace(tarefas=())
-        self.banco = BancoEmMemoria(self.vida.gravado, self.vida.no_disco, self.pode_morrer)
+        self.banco = BancoEmMemoria(self.vida.gravado, self.vida.no_disco, self.ponto_de_falha)
         self.servico: Servico | None = None
         self.reiniciado = processo.reiniciado
         self.lotes: list[Lote] = []
@@ -91,7 +91,7 @@ class ServicoSimulado(Programa[Efeito]):
         self.publicadas: list[Mensagem] = []
         self.pediu_mais = False  # se chamou `receber` depois de os lotes acabarem
         self._conectar()
-        for tarefa in processo.vida.tarefas:
+        for tarefa in processo.vida.tarefas:  # repete a vida, para refazer as variáveis
             self.fazer(tarefa, com_falhas=False)
         if self.banco.gravado != processo.gravado:  # desta vez, um sorteio deu outro resultado
             self.banco.restaurar(processo.gravado, processo.no_disco)
@@ -147,7 +147,7 @@ class ServicoSimulado(Programa[Efeito]):
 
 
 class ServicoObservado(Servico):
-    """O `servico` que o código em teste recebe. Anota cada passo."""
+    """O `servico` que o código em teste recebe. Marca cada passo."""
 
     def __init__(self, programa: ServicoSimulado):
         ouve = import_module(f"servico_{programa.nome}").OUVE
@@ -167,7 +167,7 @@ class ServicoObservado(Servico):
     def agir(self, evento: Evento) -> Evento:
         """Age e conta as gravações, porque fora de uma transação dá para morrer entre duas."""
         funcao = getattr(self.ouve[evento.tipo], "__name__", "agir")
-        self._programa.anotar(Acao.AGE, evento.id_do_pedido, objeto=funcao)
+        self._programa.marcar_passo(Acao.AGE, evento.id_do_pedido, objeto=funcao)
         self._programa.gravacoes_da_acao = 0
         return super().agir(evento)
 
@@ -175,7 +175,7 @@ class ServicoObservado(Servico):
         """Devolve a resposta anotada, ou None. Achar uma resposta é um passo."""
         resposta = super().anotada(pergunta)
         if resposta:
-            self._programa.anotar(Acao.ACHA_RESPOSTA, resposta.id_do_pedido)
+            self._programa.marcar_passo(Acao.ACHA_RESPOSTA, resposta.id_do_pedido)
         return resposta
 
 
@@ -203,21 +203,23 @@ class FilaEmMemoria:
             eventos.append(evento)
             programa.recebidas.append(mensagem)
             programa.sem_ack[evento.delivery_tag] = mensagem
-            programa.anotar(Acao.RECEBE, evento.id_do_pedido, objeto=evento.tipo)
+            programa.marcar_passo(Acao.RECEBE, evento.id_do_pedido, objeto=evento.tipo)
         return eventos
 
     def publicar(self, eventos: Iterable[Evento]) -> None:
         """Publica um evento por vez. O que está malformado não chega a nenhum serviço."""
         for evento in list(eventos):
             ouvintes = EVENTOS[evento.tipo].ouvintes
-            self._programa.pode_morrer()
+            self._programa.ponto_de_falha()
             if _bem_formado(evento.id, evento.corpo):
                 acao = Acao.REPUBLICA if evento.repete else Acao.PUBLICA
                 for ouvinte in ouvintes:
                     self._programa.publicadas.append(Mensagem(ouvinte, evento.id, evento.corpo))
             else:
                 acao = Acao.PUBLICA_MALFORMADO
-            self._programa.anotar(acao, evento.id_do_pedido, objeto=evento.tipo, corpo=evento.corpo)
+            self._programa.marcar_passo(
+                acao, evento.id_do_pedido, objeto=evento.tipo, corpo=evento.corpo
+            )
 
     def ack(self, eventos: list[Evento]) -> None:
         """Esquece o último destes eventos e os entregues antes. Pode levantar AckInvalido."""
@@ -228,10 +230,10 @@ class FilaEmMemoria:
         if ultimo.delivery_tag not in sem_ack:
             defeito = "já tinha ack" if ultimo.delivery_tag else "não veio de receber"
             raise AckInvalido(f"{ultimo.id} {defeito}")
-        self._programa.pode_morrer()
+        self._programa.ponto_de_falha()
         for numero in [numero for numero in sem_ack if numero <= ultimo.delivery_tag]:
             del sem_ack[numero]
-        self._programa.anotar(Acao.DA_ACK, ultimo.id_do_pedido)
+        self._programa.marcar_passo(Acao.DA_ACK, ultimo.id_do_pedido)
 
 
 @cache
