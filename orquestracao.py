@@ -1,7 +1,7 @@
 """Inicia Pedidos, Estoque, Pagamentos e Envio, nesta ordem, e reinicia quem morrer.
 
 Este é o lançador. Ele não participa da saga, que é coreografada, e só digita por você os comandos
-de seis terminais. Roda até um Ctrl-C ou um Ctrl-D, que mostram o veredito e encerram tudo.
+de cada terminal. Roda até um Ctrl-C ou um Ctrl-D, que mostram o veredito e encerram tudo.
 """
 
 import os

@@ -1,4 +1,4 @@
-"""O laço de um serviço: entra no RabbitMQ e consome a fila. Se a conexão cai, entra de novo."""
+"""O laço de um serviço: conecta ao RabbitMQ e consome a fila. Se a conexão cai, reconecta."""
 
 import time
 from argparse import Namespace
@@ -45,7 +45,7 @@ def consumir(
 ) -> NoReturn:
     """Processa um lote depois do outro, até o programa morrer. Só Pedidos passa `abrir_sagas`.
 
-    Quando a conexão cai, o que ficou sem ack volta à fila, e o serviço entra de novo.
+    Quando a conexão cai, o que ficou sem ack volta à fila, e o serviço reconecta.
     """
     loja = nome_da_loja(opcoes.dados / "microsservicos")
     diagrama = Diagrama(servico.nome, opcoes.passo)

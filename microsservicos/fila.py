@@ -1,4 +1,4 @@
-"""Como um serviço usa o RabbitMQ: declara, publica, recebe e dá o ack, nesta ordem.
+"""Como um serviço usa o RabbitMQ: o caminho de um evento, da declaração da fila até o ack.
 
 É o "Hello World" dos tutoriais do RabbitMQ, com as garantias que faltam lá:
 
@@ -56,7 +56,7 @@ class Fila:
         self.canal.basic_qos(prefetch_count=2 * LOTE)
         self.canal.basic_consume(self.nome, self._ao_chegar, consumer_tag=servico)
 
-    # --- 1. declarar: o que já existe fica como está ---
+    # --- declarar: o que já existe fica como está ---
 
     def declarar(self) -> None:
         """Declara o exchange, que recebe os eventos, e as filas, onde eles esperam quem os ouve.
@@ -92,7 +92,7 @@ class Fila:
         self.canal.queue_declare(f"{nome}.mortas", durable=True, arguments=opcoes)
         self.canal.queue_declare(nome, durable=True, arguments=opcoes | destino_das_mortas)
 
-    # --- 2. publicar ---
+    # --- publicar ---
 
     def publicar(self, eventos: Iterable[Evento]) -> None:
         """Publica todos os eventos e só depois espera o RabbitMQ aceitar cada um.
@@ -134,7 +134,7 @@ class Fila:
                 sem_recibo = {numero for numero in sem_recibo if numero > recibo.delivery_tag}
             sem_recibo.discard(recibo.delivery_tag)
 
-    # --- 3. receber ---
+    # --- receber ---
 
     def _ao_chegar(
         self, canal: Channel, entrega: Basic.Deliver, propriedades: BasicProperties, corpo: bytes
@@ -176,7 +176,7 @@ class Fila:
         """Pergunta ao RabbitMQ quantos programas ouvem a fila agora."""
         return self.canal.queue_declare(self.nome, passive=True).method.consumer_count or 0
 
-    # --- 4. ack ---
+    # --- ack ---
 
     def ack(self, eventos: list[Evento]) -> None:
         """Deixa a fila esquecer o último destes eventos e todos os que ela entregou antes."""

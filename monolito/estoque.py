@@ -25,7 +25,7 @@ INSERT OR IGNORE INTO produtos VALUES
 
 
 def o_que_trava(pedido: Pedido) -> list[str]:
-    """Devolve os produtos do pedido. Nenhum outro pedido pode levá-los até a decisão."""
+    """Devolve os produtos do pedido. Nenhum outro pedido pode levá-los até a fase 2."""
     return [item["produto"] for item in pedido["itens"]]
 
 

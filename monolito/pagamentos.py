@@ -24,7 +24,7 @@ INSERT OR IGNORE INTO clientes VALUES
 
 
 def o_que_trava(pedido: Pedido) -> list[str]:
-    """Devolve o cliente. Nenhum outro pedido pode gastar o saldo dele até a decisão."""
+    """Devolve o cliente. Nenhum outro pedido pode gastar o saldo dele até a fase 2."""
     return [pedido["cliente"]]
 
 

@@ -1,6 +1,6 @@
 """Por que quatro passos, e nesta ordem? São cinco degraus até `processar_lote`, que é o sexto.
 
-Cada degrau conserta o anterior, e a morte que ele sofre mostra o que ainda falta. Leia as funções,
+Cada degrau conserta o anterior, e o que dá errado nele mostra o que ainda falta. Leia as funções,
 mude uma e rode de novo. `servico.agir` faz o que o evento pede (reserva, cobra, despacha...) e
 devolve a resposta. `servico.responder` também anota a resposta e, se o evento se repete, só a lê de
 novo. Os dois estão em servico.py. Nas tabelas dos degraus de 2 a 4, um segundo registro do mesmo
@@ -100,7 +100,7 @@ DEGRAUS = [
         "o evento repetido tem a mesma resposta",
         DegrauDaSaga(sempre_a_mesma_resposta),
         violacao=None,
-        licao="Sagas não têm isolamento. Ana perdeu para uma reserva logo desfeita.",
+        licao="Sagas não têm isolamento. Uma reserva, depois desfeita, barrou Ana.",
         pergunta="Carla pede os 2 notebooks, e Ana também. Só Ana tem saldo. Quem leva?",
         preferir=ana_fica_sem,
         exemplo=ModeloSaga(

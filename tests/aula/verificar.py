@@ -4,8 +4,9 @@ Comece copiando minha_2pc.py ou minha_saga.py, de tests/aula. Cada arquivo
 recebe sim, não ou inconclusivo. O status é 0 se todos recebem sim, 2 se não
 há o que verificar e 1 nos outros casos.
 
-Isto não é uma sandbox: os arquivos rodam com os seus direitos e podem fazer
-tudo o que você pode. E a solução da loja é pública, neste repositório.
+Isto não é uma sandbox: os arquivos rodam com os seus direitos de acesso e
+podem fazer tudo o que você pode. A solução da loja é pública e está neste
+repositório.
 """
 
 import csv

@@ -45,20 +45,20 @@ def motivo_do_nao(loja, exercicio):
     return ultima
 
 
-def test_4_estoque_ouve_a_desistencia(loja):
+def test_4_reprova_se_estoque_ouve_a_desistencia(loja):
     rotas = {"pedido.desistido": ("pedidos", ["estoque"]), "desistencia.anotada": ("estoque", [])}
     mudar_rotas(loja, rotas)
     loja.editar(ESTOQUE, "if __name__", f"{ESTOQUE_OUVE_A_DESISTENCIA}if __name__")
     assert "desistiu a tempo" in motivo_do_nao(loja, 4)
 
 
-def test_4_uma_desistencia_cancela_os_pedidos_de_todos(loja):
+def test_4_reprova_se_uma_desistencia_cancela_os_pedidos_de_todos(loja):
     resolver(loja, 4)
     loja.editar("microsservicos/servico_envio.py", " WHERE pedido = :id", "")
     assert "p-2" in motivo_do_nao(loja, 4)
 
 
-def test_5_pedidos_nao_espera_os_pontos(loja):
+def test_5_reprova_se_pedidos_nao_espera_os_pontos(loja):
     resolver(loja, 5)
     mudar_rotas(loja, {"envio.despachado": ("envio", ["fidelidade", "pedidos"])})
     mudar_rotas(loja, {"pontos.creditados": ("fidelidade", [])})
@@ -66,13 +66,13 @@ def test_5_pedidos_nao_espera_os_pontos(loja):
     assert "o pedido foi concluído, e pontos não tem" in motivo_do_nao(loja, 5)
 
 
-def test_5_os_pontos_sao_sempre_cem(loja):
+def test_5_reprova_se_os_pontos_sao_sempre_cem(loja):
     resolver(loja, 5)
     loja.editar(FIDELIDADE, 'pedido["total"] // 100', "100")
     assert "'carla', 50" in motivo_do_nao(loja, 5)
 
 
-def test_6_estoque_ouve_pedidos_diretamente(loja):
+def test_6_reprova_se_estoque_ouve_pedidos_diretamente(loja):
     resolver(loja, 6)
     mudar_rotas(loja, {"pedido.criado": ("pedidos", ["estoque"])})
     assert "de pedidos a estoque sem o orquestrador" in motivo_do_nao(loja, 6)

@@ -6,6 +6,8 @@ import re
 import signal
 from contextlib import suppress
 
+import pytest
+
 from apoio import (
     COREOGRAFIA,
     ENVIAR,
@@ -33,7 +35,9 @@ LIXO = [  # o id da mensagem, o corpo e o que a tela diz
 ]
 
 
-def test_quem_observa_ve_os_eventos_da_tabela(saga):
+@pytest.fixture
+def mensagens(saga):
+    """O que um observador recebe nos quatro cenários: (entrega, propriedades, corpo)."""
     saga.iniciar_servicos(*SERVICOS)
     mensagens = []
     with abrir_canal() as canal:
@@ -42,11 +46,19 @@ def test_quem_observa_ve_os_eventos_da_tabela(saga):
         canal.basic_consume(fila, lambda _, *mensagem: mensagens.append(mensagem), auto_ack=True)
         saga.rodar(f"{ENVIAR} --cenario todos")
         esperar(lambda: len(mensagens) == sum(map(len, SAGAS.values())), "todos os eventos")
+    return mensagens
 
+
+def test_cada_cenario_publica_os_seus_eventos_em_ordem(mensagens):
     sagas = {}
+    for entrega, propriedades, _ in mensagens:
+        sagas.setdefault(propriedades.correlation_id, []).append(entrega.routing_key)
+    assert list(sagas.values()) == list(SAGAS.values())
+
+
+def test_cada_mensagem_leva_o_pedido_e_as_propriedades(mensagens):
     for entrega, propriedades, corpo in mensagens:
         tipo, pedido = entrega.routing_key, json.loads(corpo)
-        sagas.setdefault(pedido["id"], []).append(tipo)
         assert pedido.keys() == {"id", "cliente", "itens", "cep", "total", "motivo"}
         assert (pedido["motivo"] is None) == (tipo in SAGAS["sucesso"])
         assert propriedades.message_id == f"{pedido['id']}:{tipo}"
@@ -55,7 +67,6 @@ def test_quem_observa_ve_os_eventos_da_tabela(saga):
         assert propriedades.app_id == EVENTOS[tipo].publicador
         assert propriedades.content_type == "application/json"
         assert propriedades.delivery_mode == 2
-    assert list(sagas.values()) == list(SAGAS.values())
 
 
 def test_um_evento_repetido_tem_duas_respostas_e_um_efeito(saga):
@@ -110,7 +121,7 @@ def test_um_servico_desliga_o_que_nao_ouve_mais_e_nao_mexe_nos_outros(saga):
 
 
 @longo
-def test_um_quinto_servico_pode_so_ouvir(saga):
+def test_um_quinto_servico_pode_ouvir_o_fim_da_saga(saga):
     saga.editar(
         COREOGRAFIA,
         '"pedido.concluido": Rota("pedidos", []),',
@@ -179,4 +190,4 @@ def test_tudo_morre_com_doze_mil_pedidos_a_caminho(isolada):
     isolada.esperar_fim(12000)
     lancador.send_signal(signal.SIGINT)
     assert lancador.wait(PRAZO) == 0, "o veredito falhou"
-    assert isolada.vendas()["pacotes"] == 9000
+    assert isolada.vendas()["pacotes"] == 9000  # só Envio recusa

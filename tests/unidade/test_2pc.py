@@ -1,4 +1,4 @@
-"""Os participantes, o log e o coordenador, sem nenhuma morte."""
+"""Os participantes e o log, sem nenhuma morte."""
 
 import sqlite3
 
