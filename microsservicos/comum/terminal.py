@@ -27,7 +27,9 @@ def configurar_terminal() -> None:
         os.system("")  # a partir daqui, o console entende as cores
     for fluxo in (sys.stdout, sys.stderr):
         if not hasattr(fluxo, "reconfigure"):
-            sair_com_erro("o console do Spyder ou do Jupyter não serve: use um terminal")
+            sair_com_erro(
+                "o console do Spyder ou do Jupyter não serve: digite o comando num terminal"
+            )
         fluxo.reconfigure(encoding="utf-8", errors="replace")
 
 
