@@ -82,9 +82,8 @@ def limpar(pasta: Path) -> None:
         except TempoEsgotado as erro:  # um RabbitMQ que dorme volta
             dizer(f"esperando o RabbitMQ: {erro}")
         except ErroDoRabbitMQ as erro:
-            sair_com_erro(
-                f"nada foi apagado, porque não alcancei as filas de {loja}: {explicar(erro)}"
-            )
+            motivo = explicar(erro)
+            sair_com_erro(f"nada foi apagado, porque não alcancei as filas de {loja}: {motivo}")
     restaurar_dados(pasta, tabelas())
 
 

@@ -87,9 +87,8 @@ def conferir_pasta(dados: Path) -> None:
 def conferir_arquivo(arquivo: Path, pasta: Path) -> None:
     """Encerra o programa se o arquivo, da loja que fica em `pasta`, está danificado."""
     if danificado(arquivo):
-        sair_com_erro(
-            f"{arquivo} está danificado. Para começar do zero: {_comando_de_limpar(pasta)}"
-        )
+        limpar = _comando_de_limpar(pasta)
+        sair_com_erro(f"{arquivo} está danificado. Para começar do zero: {limpar}")
 
 
 def danificado(arquivo: Path) -> bool:

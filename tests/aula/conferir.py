@@ -40,25 +40,22 @@ class RespostaErrada(Exception):
 def main() -> int:
     """Confere o exercício da linha de comando e devolve o status de saída."""
     configurar_terminal()
+    exercicio, *resposta = sys.argv[1:] or [""]
+    de_codigo = {"4": conferir_desistencia, "5": conferir_fidelidade, "6": conferir_orquestrador}
+    if exercicio in ("-h", "--help"):
+        dizer(__doc__)
+        return 0
     try:
-        match sys.argv[1:]:
-            case ["-h" | "--help"]:
-                dizer(__doc__)
-                return 0
-            case ["2"]:
-                preparar_mortes(DADOS / "morte")
-                dizer("pronto: investigue dados/morte")
-                return 0
-            case ["2", *resposta]:
-                conferir_quem_morreu(resposta)
-            case ["4"]:
-                conferir_desistencia()
-            case ["5"]:
-                conferir_fidelidade()
-            case ["6"]:
-                conferir_orquestrador()
-            case _:
-                sair_com_erro(__doc__)
+        if exercicio == "2" and not resposta:
+            preparar_mortes(DADOS / "morte")
+            dizer("pronto: investigue dados/morte")
+            return 0
+        if exercicio == "2":
+            conferir_quem_morreu(resposta)
+        elif exercicio in de_codigo and not resposta:
+            de_codigo[exercicio]()
+        else:
+            sair_com_erro(__doc__)
     except RespostaErrada as erro:
         dizer(f"não: {erro}")
         return 1
