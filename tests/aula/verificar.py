@@ -22,7 +22,6 @@ import caminhos  # noqa: F401
 from comum.terminal import configurar_terminal, dizer, sair_com_erro
 from verificador.correcao import Resultado
 from verificador.isolamento import corrigir_isolado
-from verificador.narracao import numa_linha
 
 CORES = {"sim": "verde", "não": "vermelho", "inconclusivo": "forte"}
 
@@ -38,8 +37,10 @@ def main() -> int:
     entregas = {}
     faltou_algo = False
     for arquivo, nome in nomear(opcoes.alvos).items():
-        if not os.path.isfile(arquivo):
-            dizer(f"{nome}  ignorado: não existe ou não consigo abrir")
+        if os.path.isfile(arquivo / "pyvenv.cfg"):
+            dizer(f"{nome}  ignorado: é um ambiente virtual")
+        elif not os.path.isfile(arquivo):
+            dizer(f"{nome}  ignorado: não existe, não abre ou é um link para outra pasta")
             faltou_algo = True
         elif arquivo.suffix.lower() != ".py":
             dizer(f"{nome}  ignorado: o nome não termina em .py")
@@ -74,13 +75,18 @@ def nomear(alvos: list[Path]) -> dict[Path, str]:
             nomes[alvo] = Path(alvo.name)
     vezes = Counter(nomes.values())
     return {
-        arquivo: numa_linha((nome if vezes[nome] == 1 else arquivo).as_posix())
+        arquivo: legivel((nome if vezes[nome] == 1 else arquivo).as_posix())
         for arquivo, nome in nomes.items()
     }
 
 
+def legivel(nome: str) -> str:
+    """Devolve o nome com um código no lugar de cada caractere que não dá para mostrar."""
+    return "".join(letra if letra.isprintable() else ascii(letra).strip("'") for letra in nome)
+
+
 def percorrer(pasta: Path) -> Iterator[Path]:
-    """Devolve os arquivos visíveis, até o fundo, e as pastas em que não dá para entrar."""
+    """Devolve os arquivos visíveis, até o fundo, e as pastas em que não entra."""
     try:
         itens = sorted(pasta.iterdir())
     except OSError:
@@ -89,7 +95,8 @@ def percorrer(pasta: Path) -> Iterator[Path]:
     for item in itens:
         if item.name.startswith(".") or item.name == "__pycache__":
             continue
-        if os.path.isdir(item) and not item.is_symlink():
+        ambiente_virtual = os.path.isfile(item / "pyvenv.cfg")
+        if os.path.isdir(item) and not item.is_symlink() and not ambiente_virtual:
             yield from percorrer(item)
         else:
             yield item

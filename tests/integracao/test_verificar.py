@@ -220,6 +220,25 @@ def test_a_memoria_de_um_modulo_auxiliar_tambem_morre(loja):
     assert "Ana pagou R$ 0,00, e o pacote partiu" in verificar_um(loja, codigo)
 
 
+@longo
+def test_um_auxiliar_pode_ter_o_nome_de_um_modulo_da_loja(loja):
+    arquivos = {"minha.py": f"from servico import x\n{CERTA}", "servico.py": "x = 1"}
+    assert verificar_turma(loja, arquivos, status=0)["minha.py"] == "sim"
+
+
+@longo
+def test_o_ambiente_virtual_de_um_aluno_ocupa_uma_linha_so(loja):
+    arquivos = dict.fromkeys(["minha.py", "venv/pyvenv.cfg", "venv/lib/pip.py"], VAZIA)
+    assert verificar_turma(loja, arquivos) == {"minha.py": "não", "venv": "ignorado"}
+
+
+@so_linux
+@longo
+def test_dois_nomes_fora_do_utf_8_continuam_diferentes(loja):
+    arquivos = dict.fromkeys(["jo\udce3o.py", "jo\udce9o.py"], VAZIA)
+    assert len(verificar_turma(loja, arquivos)) == 2
+
+
 def test_a_planilha_tem_acentos_e_nenhuma_formula(loja):
     planilha = loja.dados.with_name("notas.csv")
     verificar_turma(loja, {"=joão;=1.py": VAZIA}, opcoes=f'--csv "{planilha}"')

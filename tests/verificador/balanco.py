@@ -61,21 +61,23 @@ class Balanco(NamedTuple):
     contas: list[Conta]
 
 
-def fazer_balanco(copias: Iterable[Copia], casos: Sequence[Caso]) -> Balanco:
-    """Confere estes bancos com as mesmas consultas do veredito da loja."""
-    with closing(_juntar(copias)) as bancos:
+def fazer_balanco(
+    copias: Iterable[Copia], iniciais: Iterable[Copia], casos: Sequence[Caso]
+) -> Balanco:
+    """Confere estes bancos com as consultas do veredito da loja. iniciais: como eles começaram."""
+    with closing(_juntar(copias, iniciais)) as bancos:
         violadas = [invariante.nome for invariante in violacoes(bancos) if invariante != TERMINO]
         contas = [Conta(caso, *bancos.execute(CONTA, caso._asdict()).fetchone()) for caso in casos]
     return Balanco(violadas, contas)
 
 
-def _juntar(copias: Iterable[Copia]) -> Banco:
-    """Um banco só, com as tabelas de negócio de todos."""
+def _juntar(copias: Iterable[Copia], iniciais: Iterable[Copia]) -> Banco:
+    """Um banco só, com as tabelas de negócio de todos e sem as que o código em teste criou."""
     bancos = sqlite3.connect(":memory:", isolation_level=None)
-    for copia in copias:
+    for copia, inicial in zip(copias, iniciais):
         for sql in copia.esquema:
             _, tipo, nome, *_ = sql.split()
-            if tipo == "TABLE" and nome in TABELAS_DO_NEGOCIO:
+            if tipo == "TABLE" and nome in TABELAS_DO_NEGOCIO and nome in inicial.tabelas:
                 bancos.execute(sql)
                 preencher(bancos, nome, copia.tabelas[nome])
     return bancos

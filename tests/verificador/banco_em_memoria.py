@@ -222,6 +222,8 @@ class CursorObservado(sqlite3.Cursor):
 
     def executemany(self, sql: str, linhas: Iterable[Any]) -> "CursorObservado":
         """Executa o comando uma vez para cada linha."""
+        if self.connection.in_transaction:  # nada é gravado antes do COMMIT
+            return super().executemany(sql, linhas)
         for valores in linhas:
             self.execute(sql, valores)
         return self

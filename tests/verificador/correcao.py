@@ -1,6 +1,7 @@
 """As provas pelas quais uma entrega passa, e o veredito. Só há `sim` se todas chegam ao fim."""
 
 import linecache
+from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from functools import partial
@@ -63,7 +64,7 @@ class Prova:
         min_falhas: int = 0,
     ):
         self.modelo = modelo
-        self.exaustiva = historias is explorar
+        self.descricao = _descrever(modelo, exaustiva=historias is explorar)
         self.historias = historias(modelo)
         self.min_falhas = min_falhas
         self.vistas = 0
@@ -73,7 +74,7 @@ class Prova:
 
     def avancar(self, max_falhas: int, entrega: Entrega) -> Historia[Any] | None:
         """Vê as histórias com até `max_falhas` falhas. Devolve um contraexemplo, ou None."""
-        if max_falhas < self.min_falhas:
+        if self.terminou or max_falhas < self.min_falhas:
             return None
         while self.vistas < MAX_ESTADOS and self.vidas < MAX_VIDAS:
             entrega.adiar_alarme()
@@ -83,6 +84,7 @@ class Prova:
             self._adiada = None
             if historia is None:
                 self.terminou = True
+                del self.modelo  # com tudo o que ele guardou, para sobrar memória às outras provas
                 break
             if len(historia.falhas) > max_falhas:
                 self._adiada = historia
@@ -95,17 +97,17 @@ class Prova:
 
 def provas_da_2pc(codigo: Codigo) -> list[Prova]:
     """Devolve as provas de `conduzir` e `recuperar`, das mais curtas às mais longas."""
-    em_duvida = [SUCESSO, CANECAS_DA_CARLA._replace(id="p-10")]  # um id que começa com o outro
-    pares = [
-        [SUCESSO._replace(id="xp-1"), SUCESSO],  # e um que termina com o outro
-        [SUCESSO, SEM_SALDO._replace(id="p-10")],
-        numerar([SEM_ENTREGA, SUCESSO]),
+    em_duvida = [
+        [SUCESSO, CANECAS_DA_CARLA._replace(id="p-10")],  # um id que começa com o outro
+        [SUCESSO._replace(id="ana.p-1"), SUCESSO],  # e um que termina com o outro
     ]
+    pares = [[SUCESSO, SEM_SALDO._replace(id="p-10")], numerar([SEM_ENTREGA, SUCESSO])]
     doze = Modelo2PC(codigo, numerar([SUCESSO] + [CANECAS_DA_CARLA] * 11), max_falhas=1)
     return [
         *(Prova(Modelo2PC(codigo, [caso], MAX_FALHAS)) for caso in OS_QUATRO),
         *(Prova(Modelo2PC(codigo, par, max_falhas=1)) for par in pares),
-        Prova(Modelo2PC(codigo, em_duvida, MAX_FALHAS)),
+        *(Prova(Modelo2PC(codigo, par, MAX_FALHAS)) for par in em_duvida),
+        Prova(doze, roteiros.com_queda_entre_pedidos, min_falhas=1),
         Prova(doze, roteiros.com_duvida_antiga, min_falhas=1),
         Prova(Modelo2PC(codigo, numerar(CINCO_PEDIDOS * 5), max_falhas=0)),
     ]
@@ -115,6 +117,7 @@ def provas_da_saga(codigo: Codigo) -> list[Prova]:
     """Devolve as provas de `processar_lote` e `responder`, das mais curtas às mais longas."""
     pares = [numerar([SEM_ENTREGA, CANECAS_DA_CARLA]), ULTIMOS_NOTEBOOKS]
     modelo = partial(ModeloSaga, codigo, max_falhas=1)
+    vinte = numerar(OS_QUATRO * 5)
     sorteadas = roteiros.colunas_sorteadas(modelo(CINCO_PEDIDOS))
     return [
         *(Prova(modelo([caso], max_falhas=MAX_FALHAS, sorteadas=sorteadas)) for caso in OS_QUATRO),
@@ -123,7 +126,8 @@ def provas_da_saga(codigo: Codigo) -> list[Prova]:
         *(Prova(modelo(par, sorteadas=sorteadas)) for par in pares),
         Prova(modelo(CINCO_PEDIDOS), partial(roteiros.com_cada_perda, juntos=False)),
         Prova(modelo(CINCO_PEDIDOS), roteiros.com_cada_perda),
-        Prova(modelo(numerar(OS_QUATRO * 5)), roteiros.com_cada_perda),
+        Prova(modelo(vinte), roteiros.com_cada_perda),
+        Prova(modelo(vinte[::-1]), roteiros.com_cada_morte),  # p-10 chega antes de p-1
         Prova(modelo(LOTE_CHEIO, max_falhas=0), roteiros.sem_falhas),
         Prova(modelo(LOTE_CHEIO), roteiros.com_falha_no_primeiro_ack, min_falhas=1),
     ]
@@ -207,13 +211,16 @@ def _dicas(desfecho: Desfecho, entrega: Entrega) -> Iterator[str]:
         yield "Depois da morte, recuperar rodou até o fim, e ainda há promessas."
 
 
+def _descrever(modelo: Modelo[Any], exaustiva: bool) -> str:
+    pedidos, limite = len(modelo.casos), modelo.max_falhas or 0
+    quais = "1 pedido" if pedidos == 1 else f"{pedidos} pedidos"
+    falhas = {0: "sem falhas", 1: "com até 1 falha"}.get(limite, f"com até {limite} falhas")
+    situacao = f"{modelo.arquitetura}, {quais}, {falhas}"
+    return f"{situacao:40}{'estados' if exaustiva else 'histórias escolhidas'}"
+
+
 def _o_que_foi_tentado(provas: list[Prova]) -> list[str]:
-    totais: dict[tuple[str, str], int] = {}
+    totais: Counter[str] = Counter()
     for prova in provas:
-        pedidos, limite = len(prova.modelo.casos), prova.modelo.max_falhas or 0
-        quais = "1 pedido" if pedidos == 1 else f"{pedidos} pedidos"
-        falhas = {0: "sem falhas", 1: "com até 1 falha"}.get(limite, f"com até {limite} falhas")
-        unidade = "estados" if prova.exaustiva else "histórias escolhidas"
-        chave = f"{prova.modelo.arquitetura}, {quais}, {falhas}", unidade
-        totais[chave] = totais.get(chave, 0) + prova.vistas
-    return [f"{situacao:48}{unidade}: {total}" for (situacao, unidade), total in totais.items()]
+        totais[prova.descricao] += prova.vistas
+    return [f"{descricao}: {total}" for descricao, total in totais.items()]

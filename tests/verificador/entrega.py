@@ -89,17 +89,24 @@ class Entrega:
         """Tira de `sys.modules` o arquivo do aluno e os auxiliares, e devolve o que tirou."""
         retirados = {}
         for nome in sys.modules.keys() - self._modulos_de_fora:
-            caminho = getattr(sys.modules[nome], "__file__", None)
-            pacote = self.arquivo.parent / nome.partition(".")[0]
-            pasta_sem_init = caminho is None and pacote.is_dir()
-            if nome == NOME_DO_MODULO or pasta_sem_init:
-                retirados[nome] = sys.modules.pop(nome)
-            elif caminho and Path(caminho).with_suffix("").is_relative_to(pacote):
-                self.auxiliares.add(caminho)
+            if nome == NOME_DO_MODULO or self._e_auxiliar(nome):
                 retirados[nome] = sys.modules.pop(nome)
             else:
                 self._modulos_de_fora.add(nome)
+        caminhos = [getattr(modulo, "__file__", None) for modulo in retirados.values()]
+        self.auxiliares |= set(filter(None, caminhos)) - {str(self.arquivo)}
         return retirados
+
+    def _e_auxiliar(self, nome: str) -> bool:
+        """Diz se o módulo veio da pasta do aluno, ou de uma que ele pôs em `sys.path`."""
+        pastas = set(sys.path) - set(self._ambiente_inicial.caminho_de_busca)
+        pacotes = [
+            Path(pasta, nome.partition(".")[0]) for pasta in {str(self.arquivo.parent), *pastas}
+        ]
+        caminho = getattr(sys.modules[nome], "__file__", None)
+        if caminho is None:  # uma pasta sem __init__.py
+            return any(pacote.is_dir() for pacote in pacotes)
+        return any(map(Path(caminho).with_suffix("").is_relative_to, pacotes))
 
 
 def _variaveis(modulo: ModuleType) -> dict[str, object]:

@@ -79,7 +79,7 @@ def main() -> None:
     """Corrige o arquivo da linha de comando e deixa o resultado na pasta atual."""
     arquivo, pasta = Path(sys.argv.pop()), Path.cwd()
     _preparar_processo(pasta)
-    _preparar_imports(arquivo.parent)
+    _preparar_imports(arquivo)
     (pasta / "trabalho").mkdir()
     entrega = Entrega(arquivo, pasta / "trabalho", open(pasta / "alarme", "w", encoding="utf-8"))
     try:
@@ -120,16 +120,17 @@ def _preparar_processo(pasta: Path) -> None:
             resource.setrlimit(resource.RLIMIT_DATA, (MAX_MEMORIA, MAX_MEMORIA))
 
 
-def _preparar_imports(pasta_do_aluno: Path) -> None:
+def _preparar_imports(arquivo: Path) -> None:
     """Um `import` procura no Python, depois na pasta do aluno e, por último, nas nossas.
 
     Assim, o uuid.py de um colega não atrapalha ninguém, e um auxiliar pode se chamar rastro.py.
     """
     tabelas()  # importa os quatro serviços antes de o caminho mudar
-    for nome in "app", "validacao", *PARTICIPANTES:  # já importados, esconderiam um auxiliar
-        del sys.modules[nome]
+    for nome in "app", "coordenador", "servico", "validacao", *PARTICIPANTES:
+        if nome != arquivo.stem and arquivo.with_name(f"{nome}.py").exists():
+            del sys.modules[nome]  # o nosso, já importado, esconderia o auxiliar
     do_python = [pasta for pasta in sys.path if pasta not in NOSSAS_PASTAS]
-    sys.path[:] = [*do_python, str(pasta_do_aluno), *NOSSAS_PASTAS]
+    sys.path[:] = [*do_python, str(arquivo.parent), *NOSSAS_PASTAS]
     sys.dont_write_bytecode = True  # não deixa um __pycache__ na pasta do aluno
 
 

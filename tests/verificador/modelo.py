@@ -2,7 +2,7 @@
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Sequence
-from functools import cache
+from functools import cache, cached_property
 from typing import Generic, Literal
 
 from verificador.balanco import Balanco, fazer_balanco
@@ -57,7 +57,11 @@ class Modelo(ABC, Generic[E]):
 
     def balanco(self, estado: E) -> Balanco:
         """Devolve as contas da loja neste estado."""
-        return self._fazer_balanco(self.bancos(estado), self.exigencias(estado))
+        return self._fazer_balanco(self.bancos(estado), self._iniciais, self.exigencias(estado))
+
+    @cached_property
+    def _iniciais(self) -> tuple[Copia, ...]:
+        return self.bancos(self.inicio())
 
     def alguem_espera(self, estado: E) -> bool:
         """Diz se há um pedido pendente ou um participante travado."""

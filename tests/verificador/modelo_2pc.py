@@ -5,8 +5,8 @@ faltam. Ele pode morrer antes de cada gravação, e a energia pode cair junto. D
 alguém pode usar --sem-recuperar, e assim dois pedidos ficam em dúvida no mesmo participante.
 """
 
-from collections.abc import Iterator
-from functools import partial
+from collections.abc import Iterator, Sequence
+from functools import cache, partial
 from itertools import product
 from typing import NamedTuple
 
@@ -19,7 +19,7 @@ from verificador.banco_em_memoria import BancoEmMemoria, Copia, copia_inicial
 from verificador.casos import Caso
 from verificador.historia import Acao, Falha, Transicao
 from verificador.modelo import Modelo
-from verificador.programa import Programa
+from verificador.programa import Codigo, Programa
 
 
 class Estado(NamedTuple):
@@ -38,6 +38,10 @@ class Modelo2PC(Modelo[Estado]):
 
     arquitetura = "2PC"
 
+    def __init__(self, codigo: Codigo, casos: Sequence[Caso], max_falhas: int | None = None):
+        super().__init__(codigo, casos, max_falhas)
+        self._executar_uma_vez = cache(self.executar)
+
     def inicio(self) -> Estado:
         """Devolve os quatro bancos com os dados iniciais, e o log vazio."""
         bancos = tuple(copia_inicial(sql) for sql in TABELAS.values())
@@ -47,9 +51,13 @@ class Modelo2PC(Modelo[Estado]):
         """Devolve todos os jeitos de a próxima execução terminar."""
         if estado.acabou:
             return
-        yield from self.executar(estado, com_falhas, recupera=True)
+        executar = self.executar
+        if not com_falhas:  # o que chegou ao disco deixa de importar, e muitos estados coincidem
+            estado = estado._replace(discos=estado.bancos)
+            executar = self._executar_uma_vez
+        yield from executar(estado, com_falhas, recupera=True)
         if self.travados(estado) and estado.iniciados < len(self.casos):
-            yield from self.executar(estado, com_falhas, recupera=False)
+            yield from executar(estado, com_falhas, recupera=False)
 
     def executar(self, estado: Estado, com_falhas: bool, recupera: bool) -> list[Transicao[Estado]]:
         """Devolve a execução inteira e, depois, as que uma falha interrompe."""

@@ -30,6 +30,16 @@ def com_duvida_antiga(modelo: modelo_2pc.Modelo2PC) -> Iterator[Historia[modelo_
             yield continuar(modelo, Historia(modelo.inicio()).mais(morte).mais(os_outros))
 
 
+def com_queda_entre_pedidos(modelo: modelo_2pc.Modelo2PC) -> Iterator[Historia[modelo_2pc.Estado]]:
+    """Devolve uma história para cada pedido, em que a energia cai logo depois do fim dele."""
+    primeiras: dict[frozenset[str], Transicao[modelo_2pc.Estado]] = {}
+    for transicao in modelo.transicoes(modelo.inicio(), com_falhas=True):
+        if transicao.falha is Falha.QUEDA_DE_ENERGIA and transicao.destino.atendidos:
+            primeiras.setdefault(transicao.destino.atendidos, transicao)
+    for queda in primeiras.values():
+        yield continuar(modelo, Historia(modelo.inicio()).mais(queda))
+
+
 # --- a saga ---
 
 Morte = Transicao[Efeito]
