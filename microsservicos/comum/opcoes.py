@@ -79,12 +79,13 @@ def ler_pedidos(opcoes: Namespace) -> list[PedidoNovo]:
     if opcoes.arquivo is not None:
         return _ler_arquivo(opcoes.arquivo)
     cenarios = list(CENARIOS) if opcoes.cenario == "todos" else [opcoes.cenario or "sucesso"]
-    pedidos = [_pedido_do_cenario(nome, opcoes) for nome in cenarios * (opcoes.pedidos or 1)]
-    for numero, pedido in enumerate(pedidos, 1):
+    pedidos = [_pedido_do_cenario(nome, opcoes) for nome in cenarios] * (opcoes.pedidos or 1)
+    for posicao, pedido in enumerate(pedidos):
         if opcoes.id is not None:
-            pedido["id"] = opcoes.id if len(pedidos) == 1 else f"{opcoes.id}-{numero}"
+            id = opcoes.id if len(pedidos) == 1 else f"{opcoes.id}-{posicao + 1}"
+            pedidos[posicao] = {**pedido, "id": id}  # uma cópia, porque o dicionário se repete
         try:
-            conferir_pedido(pedido)
+            conferir_pedido(pedidos[posicao])
         except ValueError as erro:
             sair_com_erro(str(erro))
     return pedidos
@@ -111,12 +112,11 @@ def _ler_arquivo(nome: str) -> list[PedidoNovo]:
     if not texto.strip():
         sair_com_erro(f"--arquivo: {nome} não tem nenhum pedido. Escreva um em cada linha, em JSON")
     linhas = enumerate(texto.split("\n"), 1)
-    return [
-        _ler_linha(linha, f"{nome}, linha {numero}") for numero, linha in linhas if linha.strip()
-    ]
+    return [_ler_linha(linha, nome, numero) for numero, linha in linhas if linha.strip()]
 
 
-def _ler_linha(linha: str, onde: str) -> PedidoNovo:
+def _ler_linha(linha: str, arquivo: str, numero: int) -> PedidoNovo:
+    onde = f"{arquivo}, linha {numero}"
     try:
         pedido: PedidoNovo = json.loads(linha)
         conferir_pedido(pedido)
