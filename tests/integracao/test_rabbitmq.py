@@ -149,7 +149,7 @@ def test_os_servicos_esperam_um_rabbitmq_que_dorme(isolada):
     os.kill(no, signal.SIGSTOP)
     isolada.rodar(ENVIAR)
     for servico in servicos:
-        servico.esperar_linha("esperando o RabbitMQ")
+        servico.esperar_linha("esperando o RabbitMQ: ele parou de responder")
     os.kill(no, signal.SIGCONT)
     isolada.esperar_fim()
     assert isolada.vendas() == vendas_de_sucesso(1)

@@ -222,8 +222,14 @@ def test_a_memoria_de_um_modulo_auxiliar_tambem_morre(loja):
 
 @longo
 def test_um_auxiliar_pode_ter_o_nome_de_um_modulo_da_loja(loja):
-    arquivos = {"minha.py": f"from servico import x\n{CERTA}", "servico.py": "x = 1"}
+    arquivos = {"minha.py": f"from validacao import x\n{CERTA}", "validacao.py": "x = 1"}
     assert verificar_turma(loja, arquivos, status=0)["minha.py"] == "sim"
+
+
+@longo
+def test_o_coordenador_py_de_um_colega_nao_muda_a_nota_de_ninguem(loja):
+    linhas = verificar_turma(loja, {"ana.py": CERTA, "coordenador.py": VAZIA})
+    assert linhas == {"ana.py": "sim", "coordenador.py": "não"}
 
 
 @longo

@@ -25,6 +25,7 @@ from verificador.modelo_2pc import Modelo2PC
 from verificador.modelo_saga import ModeloSaga
 from verificador.mutacao import Fonte
 from verificador.programa import Codigo
+from verificador.roteiros import com_queda_entre_pedidos
 
 DA_2PC = Codigo(conduzir, recuperar)
 DA_SAGA = Codigo(Servico.processar_lote, Servico.responder)
@@ -95,6 +96,11 @@ def test_as_historias_vem_das_que_tem_menos_falhas_as_que_tem_mais():
     falhas = [len(historia.falhas) for historia in explorar(ModeloSaga(DA_SAGA, [SUCESSO], 2))]
     assert falhas == sorted(falhas)
     assert set(falhas) == {0, 1, 2}
+
+
+def test_um_roteiro_nao_esconde_a_excecao_que_vem_antes_da_queda():
+    modelo = Modelo2PC(Codigo(lambda *_: 1 / 0, recuperar), [SUCESSO])
+    assert [historia.violacao for historia in com_queda_entre_pedidos(modelo)] == [Violacao.EXCECAO]
 
 
 # --- defeitos plantados ---

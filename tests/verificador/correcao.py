@@ -107,7 +107,7 @@ def provas_da_2pc(codigo: Codigo) -> list[Prova]:
         *(Prova(Modelo2PC(codigo, [caso], MAX_FALHAS)) for caso in OS_QUATRO),
         *(Prova(Modelo2PC(codigo, par, max_falhas=1)) for par in pares),
         *(Prova(Modelo2PC(codigo, par, MAX_FALHAS)) for par in em_duvida),
-        Prova(doze, roteiros.com_queda_entre_pedidos, min_falhas=1),
+        Prova(doze, roteiros.com_queda_entre_pedidos),
         Prova(doze, roteiros.com_duvida_antiga, min_falhas=1),
         Prova(Modelo2PC(codigo, numerar(CINCO_PEDIDOS * 5), max_falhas=0)),
     ]
@@ -197,7 +197,7 @@ def _detalhar(desfecho: Desfecho, modelo: Modelo[Any], entrega: Entrega) -> list
 
 
 def _dicas(desfecho: Desfecho, entrega: Entrega) -> Iterator[str]:
-    """O que o desenho não diz, e sem o que um aluno não acha o próximo passo."""
+    """O que o desenho não diz e o aluno precisa saber para dar o próximo passo."""
     historia = desfecho.historia
     for numero in historia.linhas_citadas:
         texto = narracao.numa_linha(linecache.getline(str(entrega.arquivo), numero).strip())

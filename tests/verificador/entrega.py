@@ -68,7 +68,7 @@ class Entrega:
         self.vidas += 1
         random.seed(self.vidas)  # o mesmo arquivo tem sempre a mesma nota
         entrar_em_pasta_vazia(self.trabalho / self._programa)
-        vars(os)["environ"] = dict(self._variaveis_de_ambiente)
+        vars(os)["environ"] = dict(self._variaveis_de_ambiente)  # uma cópia só desta vida
         sys.stdout, sys.stderr = self.saida.abrir(), SaidaCapturada().abrir()
         self._modulo = modulo = sys.modules[NOME_DO_MODULO] = ModuleType(NOME_DO_MODULO)
         modulo.__file__ = str(self.arquivo)

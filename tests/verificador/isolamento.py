@@ -9,7 +9,6 @@ import io
 import json
 import os
 import re
-import shutil
 import signal
 import subprocess
 import sys
@@ -78,7 +77,7 @@ def _matar_grupo(lider: int) -> None:
 def main() -> None:
     """Corrige o arquivo da linha de comando e deixa o resultado na pasta atual."""
     arquivo, pasta = Path(sys.argv.pop()), Path.cwd()
-    _preparar_processo(pasta)
+    _preparar_processo()
     _preparar_imports(arquivo)
     (pasta / "trabalho").mkdir()
     entrega = Entrega(arquivo, pasta / "trabalho", open(pasta / "alarme", "w", encoding="utf-8"))
@@ -94,10 +93,10 @@ def main() -> None:
     os._exit(0)  # sem esperar pelas threads nem pelo atexit do aluno
 
 
-def _preparar_processo(pasta: Path) -> None:
+def _preparar_processo() -> None:
     pipe = os.dup(0)
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)  # um input() acaba na hora
-    threading.Thread(target=_morrer_com_o_pai, args=(pipe, pasta), daemon=True).start()
+    threading.Thread(target=_morrer_com_o_pai, args=(pipe,), daemon=True).start()
     dormir, abrir = time.sleep, open
 
     def pular_pausa(segundos: float, /) -> None:
@@ -126,17 +125,16 @@ def _preparar_imports(arquivo: Path) -> None:
     Assim, o uuid.py de um colega não atrapalha ninguém, e um auxiliar pode se chamar rastro.py.
     """
     tabelas()  # importa os quatro serviços antes de o caminho mudar
-    for nome in "app", "coordenador", "servico", "validacao", *PARTICIPANTES:
-        if nome != arquivo.stem and arquivo.with_name(f"{nome}.py").exists():
-            del sys.modules[nome]  # o nosso, já importado, esconderia o auxiliar
+    # Os módulos dos protocolos, como coordenador e servico, são sempre os nossos.
+    for nome in "app", "validacao", *PARTICIPANTES:
+        del sys.modules[nome]  # já importado, esconderia um auxiliar com o mesmo nome
     do_python = [pasta for pasta in sys.path if pasta not in NOSSAS_PASTAS]
     sys.path[:] = [*do_python, str(arquivo.parent), *NOSSAS_PASTAS]
     sys.dont_write_bytecode = True  # não deixa um __pycache__ na pasta do aluno
 
 
-def _morrer_com_o_pai(pipe: int, pasta: Path) -> None:
+def _morrer_com_o_pai(pipe: int) -> None:
     os.read(pipe, 1)
-    shutil.rmtree(pasta, ignore_errors=True)
     _matar_grupo(os.getpid())
     os._exit(1)
 

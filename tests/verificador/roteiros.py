@@ -31,7 +31,8 @@ def com_duvida_antiga(modelo: modelo_2pc.Modelo2PC) -> Iterator[Historia[modelo_
 
 
 def com_queda_entre_pedidos(modelo: modelo_2pc.Modelo2PC) -> Iterator[Historia[modelo_2pc.Estado]]:
-    """Devolve uma história para cada pedido, em que a energia cai logo depois do fim dele."""
+    """Devolve a história sem falhas e, para cada pedido, outra em que a energia cai no fim dele."""
+    yield continuar(modelo, Historia(modelo.inicio()))
     primeiras: dict[frozenset[str], Transicao[modelo_2pc.Estado]] = {}
     for transicao in modelo.transicoes(modelo.inicio(), com_falhas=True):
         if transicao.falha is Falha.QUEDA_DE_ENERGIA and transicao.destino.atendidos:
