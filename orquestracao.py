@@ -1,7 +1,7 @@
 """Inicia Pedidos, Estoque, Pagamentos e Envio, nesta ordem, e os mantém rodando.
 
 Este é o lançador. Ele não participa da saga, que é coreografada, e só digita por você os comandos
-de cada terminal. Roda até um Ctrl-C ou um Ctrl-D, que mostram o veredito e encerram tudo.
+de cada terminal. Roda até um Ctrl-C ou um Ctrl-D, que encerram tudo e mostram o veredito.
 """
 
 import os
@@ -11,36 +11,29 @@ import sys
 import time
 from argparse import Namespace
 from contextlib import suppress
+from importlib import import_module
 from pathlib import Path
 from queue import SimpleQueue
 
 # Os módulos abaixo estão na pasta dos serviços.
 sys.path.insert(0, str(Path(__file__).resolve().parent / "microsservicos"))
 
-from comum.banco import Banco, ler_todos
-from comum.invariantes import estado_em_json, veredito
-from comum.opcoes import LinhaDeComando, opcoes_de_pedido
-from comum.pasta import entrar_na_loja, preparar_limpeza, restaurar_dados
+from comum.opcoes import DE_PEDIDO, LinhaDeComando, digitadas, ler_pedidos
+from comum.pasta import RAIZ, Pasta, a_partir_da_raiz
 from comum.pedido import CENARIOS
-from comum.terminal import (
-    MORTO,
-    RAIZ,
-    comando,
-    configurar_terminal,
-    dizer,
-    ler_linhas,
-    loja_fixa,
-    sair_com_erro,
-    tem_teclado,
-)
-from mensageria.administracao import apagar_filas, contar_eventos
-from mensageria.conexao import SemConexao, conferir_enderecos
-from rastro import PENDENTES, tabelas
+from comum.terminal import MORTO, configurar_terminal, dizer, ler_linhas, sair_com_erro, tem_teclado
+from comum.veredito import estado_em_json, julgar, mostrar_pedidos, pendentes
+from saga.ambiente import ARQUIVO_DO_NOME, nome_da_loja, nome_escolhido, pasta_da_saga
 from saga.coreografia import SERVICOS
+from saga.servico import RESPOSTAS
 
-# {o nome que você digita: o arquivo do programa e as opções dele}
-PROGRAMAS = {"rabbitmq": ["rabbitmq.py"], **{nome: [f"servico_{nome}.py"] for nome in SERVICOS}}
-PROGRAMAS["pedidos"].append("--sem-pedido")
+ESQUEMAS = {nome: import_module(f"servico_{nome}").TABELAS + RESPOSTAS for nome in SERVICOS}
+PROGRAMAS = {  # o nome que você digita: o arquivo do programa e as opções dele
+    "rabbitmq": ["microsservicos/rabbitmq.py"],
+    **{nome: [f"microsservicos/servico_{nome}.py"] for nome in SERVICOS},
+    "pedidos": ["microsservicos/servico_pedidos.py", "--sem-pedido"],
+}
+ENVIAR = ["microsservicos/servico_pedidos.py", "--so-enviar"]
 AJUDA = f"""Digite um nome para matar o programa e de novo para iniciar:
   {" ".join(PROGRAMAS)}
 ou um cenário, para mandar um pedido:
@@ -52,100 +45,75 @@ def main() -> int:
     """Faz o que a linha de comando pede e devolve o status de saída."""
     configurar_terminal()
     opcoes = ler_opcoes()
-    pasta = opcoes.pasta
+    pasta = pasta_da_saga(opcoes.dados)
     if opcoes.estado:
-        dizer(estado_em_json(ler_todos(pasta, tabelas())))
-        return 0
-    if opcoes.limpar:
-        limpar(pasta)
-        return 0
-    conferir_enderecos()
-    entrar_na_loja(pasta, com_nome_novo=True)
-    bancos = ler_todos(pasta, tabelas())
-    conferir_nome_da_loja(bancos)
-    return Lancador(opcoes, bancos).rodar()
+        with pasta.ler(ESQUEMAS) as bancos:
+            dizer(estado_em_json(bancos))
+    elif opcoes.limpar:
+        if nome_escolhido():  # com o mesmo nome, os eventos antigos chegariam aos bancos novos
+            sair_com_erro(f"nada foi apagado. {pasta.como_recomecar}")
+        pasta.limpar(ESQUEMAS, [ARQUIVO_DO_NOME])
+    else:
+        conferir_antes_de_iniciar(opcoes, pasta)
+        return Lancador(opcoes, pasta).rodar()
+    return 0
 
 
-def ler_opcoes() -> Namespace:
-    """Devolve as opções da linha de comando. Encerra o programa se uma está errada."""
-    parser = LinhaDeComando(__doc__, "microsservicos")
-    parser.aceitar_pedidos()
-    parser.aceitar_passo()
-    parser.aceitar_falha(SERVICOS)
-    for opcao, ajuda in {
-        "--estado": "só mostra o estado dos quatro bancos, em JSON",
-        "--limpar": "só restaura os dados iniciais; com LOJA, apaga também as filas dela",
-        "--sem-pedido": "não manda nenhum pedido",
-        "--ate-concluir": "termina, com o veredito, quando nenhum pedido está esperando",
-    }.items():
-        parser.add_argument(opcao, action="store_true", help=ajuda)
-    return parser.ler()
+def conferir_antes_de_iniciar(opcoes: Namespace, pasta: Pasta) -> None:
+    """Encerra o lançador, com uma linha só, se algo impediria os programas de rodar."""
+    from mensageria.conexao import ler_enderecos  # só aqui o lançador precisa do pika
 
-
-def limpar(pasta: Path) -> None:
-    """Restaura os dados iniciais. Com LOJA, antes apaga as filas dela ou encerra o programa."""
-    preparar_limpeza(pasta, tabelas())
-    loja = loja_fixa()
-    if loja:  # com o mesmo nome, os eventos antigos chegariam aos bancos novos
-        conferir_enderecos()
-        try:
-            apagar_filas(loja)
-        except SemConexao as erro:
-            sair_com_erro(f"nada foi apagado, porque não alcancei as filas de {loja}: {erro}")
-    restaurar_dados(pasta, tabelas())
-
-
-def conferir_nome_da_loja(bancos: Banco) -> None:
-    """Encerra o programa se há eventos nas filas de LOJA e nenhum pedido nestes bancos."""
-    loja = loja_fixa()
-    if not loja or bancos.execute("SELECT 1 FROM pedidos LIMIT 1").fetchall():
-        return
-    with suppress(SemConexao):  # sem RabbitMQ, não há a quem perguntar
-        if contar_eventos(loja):
-            sair_com_erro(f"as filas de LOJA={loja} têm eventos de outra loja. Use outro nome")
+    ler_enderecos()
+    if opcoes.arquivo != "-":  # a entrada padrão só pode ser lida uma vez, e quem a lê é Pedidos
+        ler_pedidos(opcoes)
+    nome_da_loja(pasta)
+    with pasta.ler(ESQUEMAS) as bancos:
+        if opcoes.falha and opcoes.falha.quando and pendentes(bancos):
+            terminar = pasta.comando("orquestracao.py", "--sem-pedido", "--ate-concluir")
+            sair_com_erro(f"--falha atingiria um pedido antigo, ainda pendente. Antes: {terminar}")
 
 
 class Lancador:
-    """Mantém os programas rodando e obedece ao que você digita. bancos: os de `ler_todos`."""
+    """Mantém os programas rodando e obedece ao que você digita."""
 
-    def __init__(self, opcoes: Namespace, bancos: Banco):
+    def __init__(self, opcoes: Namespace, pasta: Pasta):
         self.opcoes = opcoes
-        self.bancos = bancos
+        self.pasta = pasta
         self.processos: dict[str, subprocess.Popen[bytes]] = {}
-        self.digitado: SimpleQueue[str | None] = SimpleQueue()
+        self.vai_cair: subprocess.Popen[bytes] | None = None  # o que recebeu --falha QUANDO
+        self.digitado: SimpleQueue[str] = SimpleQueue()
         self.parar = False
-        self.falhou = False
-        self.pendentes_no_comeco = [id for (id,) in bancos.execute(PENDENTES)]
-        ultimo = bancos.execute("SELECT ifnull(max(rowid), 0) FROM pedidos")
-        (self.ultimo_no_comeco,) = ultimo.fetchone()
+        self.houve_erro = False
+        with pasta.ler(ESQUEMAS) as bancos:
+            self.pendentes_no_comeco = pendentes(bancos)
+            ultimo = bancos["pedidos"].execute("SELECT ifnull(max(rowid), 0) FROM pedidos")
+            (self.ultimo_no_comeco,) = ultimo.fetchone()
 
     def rodar(self) -> int:
         """Roda até um Ctrl-C ou, com --ate-concluir, o último pedido. Devolve o status de saída."""
         dizer("Não participo da saga: só digito por você o comando de cada terminal.")
-        if not self.opcoes.sem_pedido:
-            status = self.enviar_pedido(*opcoes_de_pedido(self.opcoes))
-            if status:
-                return status
-        signal.signal(signal.SIGINT, self._ao_teclar_ctrl_c)
-        if self.opcoes.passo or not self.opcoes.ate_concluir:
-            ler_linhas(self.digitado.put)
-            dizer(AJUDA)
-        self.iniciar_todos()
-        while not self.parar:
-            time.sleep(0.05)
-            self.vigiar_processos()
-            while not self.digitado.empty():
-                linha = self.digitado.get()
-                if linha is not None:
-                    self.obedecer(linha.lower())
-                elif self.opcoes.passo or tem_teclado():  # ninguém mais pode digitar
-                    self.parar = True
-            if self.opcoes.ate_concluir and self.contar_pendentes() == 0:
-                break
+        if not self.opcoes.sem_pedido and (status := self.enviar_primeiro_pedido()):
+            return status
+        try:
+            signal.signal(signal.SIGINT, signal.default_int_handler)
+            if self.opcoes.passo or not self.opcoes.ate_concluir:
+                ler_linhas(self.digitado.put, self.ao_acabar_a_entrada)
+                dizer(AJUDA)
+            self.iniciar_todos()
+            while not self.parar and not (self.opcoes.ate_concluir and self.nada_pendente()):
+                time.sleep(0.1)
+                self.vigiar_processos()
+                while not self.digitado.empty():
+                    self.obedecer(self.digitado.get().lower())
+        except KeyboardInterrupt:
+            dizer("")  # depois do ^C que o terminal escreveu
+        signal.signal(signal.SIGINT, signal.SIG_DFL)
         return self.encerrar()
 
-    def _ao_teclar_ctrl_c(self, *_: object) -> None:
-        self.parar = True
+    def ao_acabar_a_entrada(self) -> None:
+        """Um Ctrl-D encerra tudo. Sem teclado, só --passo fica sem ter como continuar."""
+        if self.opcoes.passo or tem_teclado():
+            self.parar = True
 
     def obedecer(self, palavra: str) -> None:
         """Faz o que você digitou. Um Enter sozinho é repassado a todos os programas."""
@@ -155,69 +123,76 @@ class Lancador:
                 with suppress(OSError):  # acabou de morrer
                     processo.stdin.write(b"\n")
         elif palavra in self.processos:
-            self.matar_processo(palavra)
-            dizer(f"{_nome_na_tela(palavra)} morreu", "vermelho")
+            self.matar(palavra)
+            dizer(f"{nome_na_tela(palavra)} morreu", "vermelho")
         elif palavra in PROGRAMAS:
-            self.iniciar_processo(palavra)
+            self.iniciar(palavra)
         elif palavra in [*CENARIOS, "todos"]:
-            if self.enviar_pedido("--cenario", palavra) != 0:
-                dizer("O pedido não entrou, porque Pedidos não o gravou", "vermelho")
+            self.executar(*ENVIAR, "--cenario", palavra).wait()
         elif palavra == "veredito":
             self.mostrar_veredito()
         else:
             dizer(AJUDA)
 
     def encerrar(self) -> int:
-        """Encerra todos, o RabbitMQ por último, e dá o veredito. Devolve o status de saída."""
-        if self.parar:
-            dizer("")  # depois do ^C que o terminal escreveu
-        time.sleep(0.2)  # Pedidos grava o fim um instante antes de desenhar
-        for nome in reversed(list(self.processos)):
-            self.matar_processo(nome)
+        """Mata todos, o RabbitMQ por último, e dá o veredito. Devolve o status de saída."""
+        time.sleep(0.2)  # Pedidos grava o fim de um pedido um instante antes de desenhá-lo
+        for nome in [*SERVICOS, "rabbitmq"]:
+            if nome in self.processos:
+                self.matar(nome)
         tudo_certo = self.mostrar_veredito()
-        pendentes = self.contar_pendentes()
-        if pendentes:
-            dizer(f"Pedidos esperando: {pendentes}. A próxima execução continua com eles.")
-        return 0 if tudo_certo and not self.falhou else 1
+        if not self.nada_pendente():
+            terminar = self.pasta.comando("orquestracao.py", "--sem-pedido", "--ate-concluir")
+            dizer(f"Para terminar: {terminar}")
+        if self.vai_cair and self.vai_cair.returncode != MORTO:
+            dizer(f"--falha: ninguém caiu, porque {self.opcoes.falha.quem} não chegou a esse ponto")
+        return 0 if tudo_certo and not self.houve_erro else 1
 
     # --- os processos ---
 
-    def anunciar(self, arquivo: str, *opcoes: str) -> list[str]:
-        """Mostra um comando como você o digitaria e devolve os argumentos para executá-lo."""
-        programa = f"microsservicos/{arquivo}"
-        pasta = self.opcoes.pasta
-        dizer(f"  {comando(pasta, programa, *opcoes)}")
-        return [sys.executable, str(RAIZ / programa), *opcoes, "--dados", str(pasta.parent)]
+    def executar(self, *palavras: str, com_pipe: bool = True) -> subprocess.Popen[bytes]:
+        """Mostra um comando e o inicia. com_pipe: se o programa morre junto com o lançador."""
+        dizer(f"  {self.pasta.comando(*palavras)}")
+        return subprocess.Popen(
+            [sys.executable, *palavras, "--dados", self.pasta.caminho.parent],
+            cwd=RAIZ,
+            stdin=subprocess.PIPE if com_pipe else None,
+            bufsize=0,
+            env={**os.environ, "DO_LANCADOR": "sim" if com_pipe else "", "PYTHONUNBUFFERED": "1"},
+            start_new_session=com_pipe,  # o Ctrl-C do terminal só chega ao lançador
+            creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),  # idem, no Windows
+        )
 
-    def enviar_pedido(self, *opcoes: str) -> int:
-        """Roda `servico_pedidos.py --so-enviar` com estas opções e devolve o status dele."""
-        return subprocess.call(self.anunciar("servico_pedidos.py", "--so-enviar", *opcoes))
+    def enviar_primeiro_pedido(self) -> int:
+        """Repassa a Pedidos as opções de pedido que o lançador recebeu. Devolve o status dele."""
+        palavras = []
+        for opcao, valor in digitadas(self.opcoes).items():
+            if opcao in DE_PEDIDO:
+                texto = str(valor)
+                if opcao == "--arquivo" and texto != "-":
+                    texto = a_partir_da_raiz(texto)
+                palavras += [f"{opcao}={texto}"] if texto.startswith("-") else [opcao, texto]
+        return self.executar(*ENVIAR, *palavras, com_pipe=self.opcoes.arquivo != "-").wait()
 
     def iniciar_todos(self) -> None:
         """Inicia os PROGRAMAS, em ordem. Só nesta primeira vez alguém recebe --falha."""
         quem, quando = self.opcoes.falha or ("", "")
         for nome in PROGRAMAS:
             if nome != quem:
-                self.iniciar_processo(nome)
+                self.iniciar(nome)
             elif quando:
-                self.iniciar_processo(nome, "--falha", quando)
+                self.iniciar(nome, "--falha", quando)
+                self.vai_cair = self.processos[nome]
         if quem and not quando:
             dizer(f"{quem} está fora do ar. Para ele voltar, digite {quem}", "vermelho")
 
-    def iniciar_processo(self, nome: str, *opcoes: str) -> None:
-        """Inicia um dos PROGRAMAS. A entrada dele é um pipe, para que ele morra com o lançador."""
+    def iniciar(self, nome: str, *opcoes: str) -> None:
+        """Inicia um dos PROGRAMAS."""
         passo = ["--passo"] if self.opcoes.passo and nome in SERVICOS else []
-        self.processos[nome] = subprocess.Popen(
-            self.anunciar(*PROGRAMAS[nome], *passo, *opcoes),
-            stdin=subprocess.PIPE,
-            bufsize=0,
-            env={**os.environ, "DO_LANCADOR": "sim", "PYTHONUNBUFFERED": "1"},
-            start_new_session=True,  # o Ctrl-C do terminal só chega ao lançador
-            creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),  # idem, no Windows
-        )
+        self.processos[nome] = self.executar(*PROGRAMAS[nome], *passo, *opcoes)
 
-    def matar_processo(self, nome: str) -> None:
-        """Mata um programa, como o `kill -9`, e espera ele sumir."""
+    def matar(self, nome: str) -> None:
+        """Mata um dos PROGRAMAS, como o `kill -9`, e espera ele sumir."""
         processo = self.processos.pop(nome)
         processo.kill()
         processo.wait()
@@ -229,35 +204,66 @@ class Lancador:
             if status is None:
                 continue
             del self.processos[nome]
-            programa = _nome_na_tela(nome)
+            programa = nome_na_tela(nome)
             if status < 0:  # morto por um sinal; no Windows não há sinais, e quem morre fica morto
                 dizer(f"{programa} morreu e já volta", "vermelho")
-                self.iniciar_processo(nome)
-            elif status == MORTO and self.opcoes.falha:
+                self.iniciar(nome)
+            elif status == MORTO and processo is self.vai_cair:
                 dizer(f"{programa} morreu. Para ele voltar, digite {nome}", "vermelho")
             elif self.opcoes.ate_concluir:
                 dizer(f"{programa} parou. Corrija o problema e rode de novo", "vermelho")
-                self.parar = self.falhou = True
+                self.parar = self.houve_erro = True
             else:
                 dizer(f"{programa} parou. Corrija o problema e digite {nome}", "vermelho")
 
     # --- os pedidos ---
 
-    def contar_pendentes(self) -> int:
-        """Devolve quantos pedidos ainda não terminaram."""
-        consulta = "SELECT count(*) FROM pedidos WHERE estado = 'pendente'"
-        return int(self.bancos.execute(consulta).fetchone()[0])
+    def nada_pendente(self) -> bool:
+        """Diz se todos os pedidos terminaram."""
+        with self.pasta.ler({"pedidos": ESQUEMAS["pedidos"]}) as bancos:
+            consulta = "SELECT 1 FROM pedidos WHERE estado = 'pendente' LIMIT 1"
+            return not bancos["pedidos"].execute(consulta).fetchall()
 
     def mostrar_veredito(self) -> bool:
         """Mostra os pedidos desta execução e o veredito. Devolve True se está tudo certo."""
-        consulta = "SELECT pedido FROM pedidos WHERE rowid > ? ORDER BY rowid"
-        novos = [id for (id,) in self.bancos.execute(consulta, (self.ultimo_no_comeco,))]
-        return veredito(self.bancos, self.pendentes_no_comeco + novos, podem_esperar=True)
+        with self.pasta.ler(ESQUEMAS) as bancos:
+            consulta = "SELECT pedido FROM pedidos WHERE rowid > ? ORDER BY rowid"
+            novos = [id for (id,) in bancos["pedidos"].execute(consulta, (self.ultimo_no_comeco,))]
+            mostrar_pedidos(bancos, self.pendentes_no_comeco + novos)
+            veredito = julgar(bancos, duvidas={}, podem_esperar=True)
+        veredito.mostrar()
+        return veredito.tudo_certo
 
 
-def _nome_na_tela(nome: str) -> str:
+def nome_na_tela(nome: str) -> str:
     """Quem morre é rabbitmq.py. O RabbitMQ só morre junto se foi ligado por ele."""
     return "rabbitmq.py" if nome == "rabbitmq" else nome
+
+
+def ler_opcoes() -> Namespace:
+    """Devolve as opções da linha de comando. Encerra o programa se uma está errada."""
+    parser = LinhaDeComando(__doc__)
+    parser.aceitar_pedidos()
+    parser.aceitar_passo()
+    parser.aceitar_falha(SERVICOS)
+    parser.aceitar_modos(
+        {
+            "--estado": "só mostra o estado dos bancos, em JSON",
+            "--limpar": "só restaura os dados iniciais",
+            "--sem-pedido": "não manda nenhum pedido",
+        }
+    )
+    ajuda = "termina, com o veredito, quando nenhum pedido está pendente"
+    parser.add_argument("--ate-concluir", action="store_true", help=ajuda)
+    de_rodar = [*DE_PEDIDO, "--passo", "--falha", "--ate-concluir"]
+    return parser.ler(
+        incompativeis={
+            "--estado": de_rodar,
+            "--limpar": de_rodar,
+            "--sem-pedido": DE_PEDIDO,
+            "--ate-concluir": ["--falha"],  # quem caiu só volta se você digitar o nome dele
+        }
+    )
 
 
 if __name__ == "__main__":

@@ -17,7 +17,7 @@ tem_python() {
     python3 -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null
 }
 
-tem_rabbitmq() {  # nos lugares em que mensageria/no.py procura
+tem_rabbitmq() {  # nos lugares em que mensageria/broker_privado.py procura
     tem /usr/lib/rabbitmq/bin/rabbitmq-server || tem rabbitmq-server ||
         tem /opt/homebrew/sbin/rabbitmq-server || tem /usr/local/sbin/rabbitmq-server
 }

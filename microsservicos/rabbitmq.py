@@ -4,59 +4,49 @@ Um RabbitMQ ligado aqui nasce vazio e morre junto com o programa. Nenhum pedido 
 porque Pedidos publica de novo os que estão esperando.
 """
 
-import subprocess
 import sys
-import threading
 import time
+from subprocess import Popen
 
 from comum.opcoes import LinhaDeComando
-from comum.terminal import DO_LANCADOR, configurar_terminal, dizer, ouvir_entrada
-from mensageria.conexao import NinguemResponde, SemConexao, conectar, conferir_enderecos, enderecos
-from mensageria.no import ligar_no, livre
-
-PACIENCIA = 30  # quantos segundos um RabbitMQ que não é nosso tem para voltar
+from comum.terminal import configurar_terminal, dizer
+from mensageria.broker_privado import ligar_no, livre
+from mensageria.conexao import NINGUEM_RESPONDE, Espera, SemConexao, conectar, ler_enderecos
+from saga.ambiente import ouvir_entrada
 
 
 def main() -> None:
-    """Garante que haja um RabbitMQ no endereço da loja, até este programa morrer."""
+    """Fica rodando até morrer. Se o nó que ligou morre antes, liga outro."""
     configurar_terminal()
-    LinhaDeComando(__doc__, "microsservicos").ler()
-    conferir_enderecos()
-    if DO_LANCADOR:
-        ouvir_entrada(threading.Event())
-    endereco = enderecos()[0]
-    nosso_no: subprocess.Popen[bytes] | None = None
-    respondeu = False
-    pode_voltar_ate = 0.0
-    ultimo_motivo = ""
+    LinhaDeComando(__doc__).parse_args()
+    ouvir_entrada()
+    while nosso_no := achar_ou_ligar():
+        nosso_no.wait()
+        dizer("rabbitmq: o RabbitMQ que liguei morreu", "vermelho")
+    while True:  # o RabbitMQ é de outra pessoa, e não há mais nada a fazer
+        time.sleep(60)
+
+
+def achar_ou_ligar() -> Popen[bytes] | None:
+    """Espera até um RabbitMQ responder. Devolve o processo dele, se fomos nós que o ligamos."""
+    enderecos = ler_enderecos()
+    espera = Espera("rabbitmq")
+    nosso_no = None
     while True:
-        if nosso_no and nosso_no.poll() is not None:
-            if not respondeu and livre(endereco):  # senão, outro programa ligou um nó antes
-                sys.exit("rabbitmq: o nó que liguei parou antes de responder")
-            nosso_no = None
         try:
-            acompanhar(nosso=nosso_no is not None)
-            respondeu = True
-            ultimo_motivo = ""
-            pode_voltar_ate = 0.0 if nosso_no else time.monotonic() + PACIENCIA
+            conexao, onde = conectar(enderecos)
         except SemConexao as erro:
-            ainda_ligando = nosso_no and isinstance(erro, NinguemResponde)
-            if not nosso_no and time.monotonic() >= pode_voltar_ate and livre(endereco):
-                nosso_no = ligar_no(endereco)
-                respondeu = False
-            elif str(erro) != ultimo_motivo and not ainda_ligando:
-                dizer(f"rabbitmq: esperando: {erro}")
-                ultimo_motivo = str(erro)
-        time.sleep(0.2)
-
-
-def acompanhar(nosso: bool) -> None:
-    """Diz que há um RabbitMQ e espera até ele sumir. Se não consegue entrar, levanta SemConexao."""
-    conexao, onde = conectar()
-    with conexao:
-        dizer("rabbitmq: pronto" if nosso else f"rabbitmq: usando o que responde em {onde}")
-        while conexao.is_open:
+            if not nosso_no and livre(enderecos[0]):
+                nosso_no = ligar_no(enderecos[0])
+            elif nosso_no and nosso_no.poll() is not None:
+                sys.exit("rabbitmq: o RabbitMQ que liguei parou antes de responder")
+            elif not (nosso_no and NINGUEM_RESPONDE in str(erro)):  # o nosso leva uns segundos
+                espera.avisar(str(erro))
             time.sleep(0.2)
+        else:
+            conexao.close()
+            dizer("rabbitmq: pronto" if nosso_no else f"rabbitmq: usando o que responde em {onde}")
+            return nosso_no
 
 
 if __name__ == "__main__":

@@ -8,7 +8,7 @@ Leia lado a lado com monolito/envio.py.
 
 from comum.banco import Banco
 from comum.pedido import Pedido
-from saga.coreografia import Resposta
+from saga.coreografia import Evento, novo_evento
 
 TABELAS = """
 CREATE TABLE IF NOT EXISTS envios (
@@ -17,12 +17,12 @@ CREATE TABLE IF NOT EXISTS envios (
 SEM_ENTREGA = "69"  # a transportadora simulada não entrega em CEPs que começam assim
 
 
-def despachar(banco: Banco, pedido: Pedido) -> Resposta:
+def despachar(banco: Banco, pedido: Pedido) -> Evento:
     """Despacha o pacote. Recusa se a transportadora não entrega no CEP."""
     if pedido["cep"].startswith(SEM_ENTREGA):
-        return "envio.recusado", {**pedido, "motivo": "CEP fora da área de entrega"}
+        return novo_evento("envio.recusado", pedido, motivo="CEP fora da área de entrega")
     banco.execute("INSERT INTO envios VALUES (:id, :cep, 'despachado')", pedido)
-    return "envio.despachado", pedido
+    return novo_evento("envio.despachado", pedido)
 
 
 # EVENTOS, em saga/coreografia.py, diz a quem um evento chega. OUVE diz o que o serviço faz com ele.
@@ -32,6 +32,6 @@ OUVE = {
 
 
 if __name__ == "__main__":
-    from mensageria.consumidor import servir  # só daqui em diante o pika faz falta
+    from mensageria.consumidor import main  # só aqui o serviço precisa do pika
 
-    servir("envio", TABELAS, OUVE, __doc__)
+    main("envio", TABELAS, OUVE, __doc__)

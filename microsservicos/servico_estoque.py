@@ -9,7 +9,7 @@ Leia lado a lado com monolito/estoque.py.
 
 from comum.banco import Banco
 from comum.pedido import Pedido
-from saga.coreografia import Resposta
+from saga.coreografia import Evento, novo_evento
 
 TABELAS = """
 CREATE TABLE IF NOT EXISTS produtos (
@@ -23,15 +23,15 @@ INSERT OR IGNORE INTO produtos VALUES
 """
 
 
-def reservar(banco: Banco, pedido: Pedido) -> Resposta:
+def reservar(banco: Banco, pedido: Pedido) -> Evento:
     """Tira todos os itens da prateleira. Se falta algum, recusa e não tira nenhum."""
     for item in pedido["itens"]:
         consulta = "SELECT quantidade FROM produtos WHERE produto = :produto"
         produto = banco.execute(consulta, item).fetchone()
         if not produto:
-            return "estoque.recusado", {**pedido, "motivo": "produto desconhecido"}
+            return novo_evento("estoque.recusado", pedido, motivo="produto desconhecido")
         if produto[0] < item["quantidade"]:
-            return "estoque.recusado", {**pedido, "motivo": "estoque insuficiente"}
+            return novo_evento("estoque.recusado", pedido, motivo="estoque insuficiente")
     for item in pedido["itens"]:
         banco.execute(
             "UPDATE produtos SET quantidade = quantidade - :quantidade WHERE produto = :produto",
@@ -41,16 +41,16 @@ def reservar(banco: Banco, pedido: Pedido) -> Resposta:
             "INSERT INTO reservas VALUES (?, ?, ?)",
             (pedido["id"], item["produto"], item["quantidade"]),
         )
-    return "estoque.reservado", pedido
+    return novo_evento("estoque.reservado", pedido)
 
 
-def liberar(banco: Banco, pedido: Pedido) -> Resposta:
+def liberar(banco: Banco, pedido: Pedido) -> Evento:
     """Compensa `reservar`: soma à prateleira o que este pedido tirou, se é que tirou algo."""
     consulta = "SELECT quantidade, produto FROM reservas WHERE pedido = :id"
     for reserva in banco.execute(consulta, pedido).fetchall():
         banco.execute("UPDATE produtos SET quantidade = quantidade + ? WHERE produto = ?", reserva)
     banco.execute("DELETE FROM reservas WHERE pedido = :id", pedido)
-    return "estoque.liberado", pedido
+    return novo_evento("estoque.liberado", pedido)
 
 
 # EVENTOS, em saga/coreografia.py, diz a quem um evento chega. OUVE diz o que o serviço faz com ele.
@@ -62,6 +62,6 @@ OUVE = {
 
 
 if __name__ == "__main__":
-    from mensageria.consumidor import servir  # só daqui em diante o pika faz falta
+    from mensageria.consumidor import main  # só aqui o serviço precisa do pika
 
-    servir("estoque", TABELAS, OUVE, __doc__)
+    main("estoque", TABELAS, OUVE, __doc__)

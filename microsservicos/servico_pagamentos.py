@@ -9,7 +9,7 @@ Leia lado a lado com monolito/pagamentos.py.
 
 from comum.banco import Banco
 from comum.pedido import Pedido
-from saga.coreografia import Resposta
+from saga.coreografia import Evento, novo_evento
 
 TABELAS = """
 CREATE TABLE IF NOT EXISTS clientes (
@@ -22,27 +22,27 @@ INSERT OR IGNORE INTO clientes VALUES
 """
 
 
-def cobrar(banco: Banco, pedido: Pedido) -> Resposta:
+def cobrar(banco: Banco, pedido: Pedido) -> Evento:
     """Tira do saldo o total, em centavos. Recusa se o cliente não existe ou não tem saldo."""
     consulta = "SELECT saldo FROM clientes WHERE cliente = :cliente"
     cliente = banco.execute(consulta, pedido).fetchone()
     if not cliente:
-        return "pagamento.recusado", {**pedido, "motivo": "cliente desconhecido"}
+        return novo_evento("pagamento.recusado", pedido, motivo="cliente desconhecido")
     if cliente[0] < pedido["total"]:
-        return "pagamento.recusado", {**pedido, "motivo": "saldo insuficiente"}
+        return novo_evento("pagamento.recusado", pedido, motivo="saldo insuficiente")
     banco.execute("UPDATE clientes SET saldo = saldo - :total WHERE cliente = :cliente", pedido)
     banco.execute("INSERT INTO cobrancas VALUES (:id, :cliente, :total)", pedido)
-    return "pagamento.aprovado", pedido
+    return novo_evento("pagamento.aprovado", pedido)
 
 
-def estornar(banco: Banco, pedido: Pedido) -> Resposta:
+def estornar(banco: Banco, pedido: Pedido) -> Evento:
     """Compensa `cobrar`: soma ao saldo o que este pedido pagou, se é que pagou algo."""
     consulta = "SELECT total, cliente FROM cobrancas WHERE pedido = :id"
     cobranca = banco.execute(consulta, pedido).fetchone()
     if cobranca:
         banco.execute("UPDATE clientes SET saldo = saldo + ? WHERE cliente = ?", cobranca)
     banco.execute("DELETE FROM cobrancas WHERE pedido = :id", pedido)
-    return "pagamento.estornado", pedido
+    return novo_evento("pagamento.estornado", pedido)
 
 
 # EVENTOS, em saga/coreografia.py, diz a quem um evento chega. OUVE diz o que o serviço faz com ele.
@@ -53,6 +53,6 @@ OUVE = {
 
 
 if __name__ == "__main__":
-    from mensageria.consumidor import servir  # só daqui em diante o pika faz falta
+    from mensageria.consumidor import main  # só aqui o serviço precisa do pika
 
-    servir("pagamentos", TABELAS, OUVE, __doc__)
+    main("pagamentos", TABELAS, OUVE, __doc__)

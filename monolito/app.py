@@ -5,8 +5,10 @@ cada pedido passa pelo Two-Phase Commit (2PC), que é a função `conduzir`, em
 duas_fases/coordenador.py.
 """
 
+import sqlite3
 import sys
 from argparse import Namespace
+from contextlib import closing
 from pathlib import Path
 
 # De microsservicos/, o monolito só usa o pacote comum/.
@@ -16,16 +18,17 @@ import envio
 import estoque
 import pagamentos
 import pedidos
-from comum.banco import Banco, abrir, ler_todos
-from comum.invariantes import estado_em_json, mostrar_finais, veredito
-from comum.opcoes import LinhaDeComando, ler_pedidos, positivo
-from comum.pasta import ocupar, preparar_limpeza, restaurar_dados
-from comum.pedido import PedidoNovo, dizer_repetidos, escolher_id, existe
-from comum.terminal import POUCOS, comando, configurar_terminal, dizer, num_terminal
-from duas_fases.coordenador import Decisoes, Log, Participantes, conduzir, em_duvida, recuperar
+from comum.banco import Banco, ocupado
+from comum.opcoes import DE_PEDIDO, LinhaDeComando, ler_pedidos, positivo
+from comum.pasta import Pasta
+from comum.pedido import PedidoNovo, dar_ids
+from comum.terminal import POUCOS, abreviar, configurar_terminal, dizer, num_terminal, sair_com_erro
+from comum.veredito import Bancos, Duvidas, estado_em_json, julgar, mostrar_pedidos
+from duas_fases.coordenador import Participantes, conduzir, em_duvida, recuperar
 from duas_fases.diagrama import Diagrama
+from duas_fases.falhas import LogComPassos, ParticipanteNaRede, RedeNoTerminal
+from duas_fases.log import Log
 from duas_fases.participante import PROMESSAS, Negocio, Participante
-from duas_fases.rede import LogComPassos, ParticipanteNaRede, Rede
 
 # O negócio de cada participante é um arquivo desta pasta. O coordenador pergunta nesta ordem.
 PARTICIPANTES: dict[str, Negocio] = {
@@ -34,164 +37,164 @@ PARTICIPANTES: dict[str, Negocio] = {
     "pagamentos": pagamentos,
     "envio": envio,
 }
-TABELAS = {nome: negocio.TABELAS + PROMESSAS for nome, negocio in PARTICIPANTES.items()}
+ESQUEMAS = {nome: negocio.TABELAS + PROMESSAS for nome, negocio in PARTICIPANTES.items()}
+PROGRAMA = "monolito/app.py"
+LOG = "coordenador.log"
+EM_USO = "coordenador.em-uso"
 
 
 def main() -> int:
     """Faz o que a linha de comando pede e devolve o status de saída."""
     configurar_terminal()
     opcoes = ler_opcoes()
-    pasta = opcoes.pasta
+    pasta = Pasta(opcoes.dados, "monolito", PROGRAMA)
     if opcoes.estado:
-        dizer(estado_em_json(ler_todos(pasta, TABELAS)))
+        with pasta.ler(ESQUEMAS) as bancos:
+            dizer(estado_em_json(bancos))
     elif opcoes.em_duvida:
-        mostrar_em_duvida(pasta)
+        with pasta.ler(ESQUEMAS) as bancos:
+            mostrar_em_duvida(bancos, Log(pasta.caminho / LOG))
     elif opcoes.limpar:
-        preparar_limpeza(pasta, TABELAS)
-        restaurar_dados(pasta, TABELAS)
+        pasta.limpar(ESQUEMAS, [LOG, EM_USO])
     else:
-        return atender(pasta, opcoes)
+        pedidos_novos = [] if opcoes.recuperar else ler_pedidos(opcoes)
+        with closing(ocupar(pasta)):
+            return atender(pedidos_novos, pasta, opcoes)
     return 0
 
 
-def atender(pasta: Path, opcoes: Namespace) -> int:
+def atender(pedidos_novos: list[PedidoNovo], pasta: Pasta, opcoes: Namespace) -> int:
     """Recupera, conduz os pedidos e dá o veredito. Devolve 1 se uma invariante falhou, ou 0."""
-    pedidos_novos = [] if opcoes.recuperar else ler_pedidos(opcoes)
-    ocupar(pasta)  # só um programa por vez conduz pedidos numa pasta
-    participantes = abrir_participantes(pasta)
+    bancos = {nome: pasta.abrir(f"{nome}.db", sql) for nome, sql in ESQUEMAS.items()}
 
     # O coordenador só fala com os participantes pela rede, onde eles podem cair.
-    rede = Rede(Diagrama(participantes), opcoes)
-    pela_rede = [ParticipanteNaRede(participante, rede) for participante in participantes]
-    log = LogComPassos(Log(pasta), rede)
+    diagrama = Diagrama(participantes_de(bancos))
+    rede = RedeNoTerminal(opcoes, diagrama, pasta.comando(PROGRAMA, "--recuperar"))
+    participantes = [ParticipanteNaRede(quem, rede) for quem in participantes_de(bancos)]
+    log = LogComPassos(pasta.caminho / LOG, rede)
+    if duvidas_de(bancos) and not log.caminho.exists():  # sem ele, nada pode ser presumido
+        sair_com_erro(f"há promessas, e o log sumiu. Devolva {log.caminho}. {pasta.como_recomecar}")
+    log.abrir()
+
     if rede.fora_do_ar:
         dizer(f"{rede.fora_do_ar.capitalize()} está fora do ar desde o começo", "vermelho")
-
     if not opcoes.sem_recuperar:
-        recuperar_e_mostrar(pasta, pela_rede, log, todos_no_ar=not rede.fora_do_ar)
+        recuperar_e_mostrar(bancos, participantes, log)
+
     rede.passos = 0
-    rede.desenha_passos = opcoes.passo or len(pedidos_novos) <= POUCOS
-    ids = conduzir_todos(pedidos_novos, participantes[0].banco, pela_rede, log)
-    return encerrar(opcoes, participantes, ids, rede.fora_do_ar)
-
-
-def abrir_participantes(pasta: Path, so_leitura: bool = False) -> list[Participante]:
-    """Devolve os quatro participantes, cada um com o seu banco."""
-    return [
-        Participante(nome, negocio, abrir(pasta / f"{nome}.db", TABELAS[nome], so_leitura))
-        for nome, negocio in PARTICIPANTES.items()
-    ]
-
-
-def conduzir_todos(
-    pedidos_novos: list[PedidoNovo],
-    banco_de_pedidos: Banco,
-    participantes: Participantes,
-    log: Decisoes,
-) -> list[str]:
-    """Conduz um pedido depois do outro e devolve os ids. Um id que já existe não muda nada."""
-    ids, repetidos = [], []
-    for pedido_novo in pedidos_novos:
-        id = escolher_id(banco_de_pedidos, pedido_novo)
-        if "id" in pedido_novo and existe(banco_de_pedidos, id):
-            repetidos.append(id)
-        else:
-            conduzir(pedidos.criar(id, pedido_novo), participantes, log)
+    rede.desenha_tudo = opcoes.passo or len(pedidos_novos) <= POUCOS
+    ids = []
+    for id, pedido_novo in dar_ids(bancos["pedidos"], pedidos_novos):
+        conduzir(pedidos.criar(id, pedido_novo), participantes, log)
         ids.append(id)
-        mostrar_progresso(len(ids), len(pedidos_novos))
-    dizer_repetidos(repetidos)
-    return list(dict.fromkeys(ids))
+        if not rede.desenha_tudo:
+            mostrar_progresso(len(ids), len(pedidos_novos))
+    mostrar_pedidos(bancos, ids)
+    return encerrar(bancos, rede, opcoes)
 
 
-def recuperar_e_mostrar(
-    pasta: Path, participantes: Participantes, log: Decisoes, todos_no_ar: bool
-) -> None:
-    """Resolve o que outra execução deixou. Mostra o que achou e como cada pedido terminou."""
-    ids = list(em_duvida(participantes))
-    titulo = "Recuperação" if todos_no_ar else "Recuperação, só dos outros"
-    if ids:
-        dizer(f"{titulo}: pedidos em dúvida: {len(ids)}. Quem responde é o log")
-    else:
-        dizer(f"{titulo}: nada em dúvida")
-    recuperar(participantes, log)
-    mostrar_finais(ler_todos(pasta, TABELAS), ids)
+def ocupar(pasta: Pasta) -> Banco:
+    """Garante que só este programa conduz pedidos na pasta, ou o encerra.
+
+    Devolve um banco vazio, com uma transação aberta. Ela acaba com o programa, mesmo num `kill -9`.
+    """
+    with pasta.explicar_erros(pasta.caminho / EM_USO):
+        pasta.caminho.mkdir(parents=True, exist_ok=True)
+        em_uso = Banco(pasta.caminho / EM_USO)
+        try:
+            em_uso.execute("BEGIN EXCLUSIVE")
+        except sqlite3.OperationalError as erro:
+            if ocupado(erro):
+                sair_com_erro(f"outro programa está usando {pasta.caminho}. Espere ele terminar")
+            raise
+    return em_uso
+
+
+def participantes_de(bancos: Bancos) -> list[Participante]:
+    """Devolve os participantes, cada um com o seu banco."""
+    return [Participante(nome, negocio, bancos[nome]) for nome, negocio in PARTICIPANTES.items()]
+
+
+def duvidas_de(bancos: Bancos) -> Duvidas:
+    """Devolve {id de um pedido: os nomes de quem tem uma promessa dele, mesmo fora do ar}."""
+    duvidas = em_duvida(participantes_de(bancos))
+    return {id: [quem.nome for quem in prometeram] for id, prometeram in duvidas.items()}
 
 
 # --- a tela e as opções ---
 
 
-def encerrar(
-    opcoes: Namespace, participantes: list[Participante], ids: list[str], fora_do_ar: str
-) -> int:
-    """Dá o veredito, diz quem ficou em dúvida e o que digitar. Devolve o status de saída."""
-    if opcoes.cair_em:
-        dizer(f"--cair-em {opcoes.cair_em}: ninguém morreu, porque o desenho não tem esse passo")
-    if opcoes.falha and not fora_do_ar:
-        dizer(f"--falha: ninguém caiu, porque nenhum preparar chegou a {opcoes.falha.quem}")
-    duvidas = {id: [quem.nome for quem in lista] for id, lista in em_duvida(participantes).items()}
-    podem_esperar = bool(opcoes.falha or opcoes.sem_recuperar)
-    tudo_certo = veredito(ler_todos(opcoes.pasta, TABELAS), ids, podem_esperar, duvidas)
-    for participante in participantes:
-        for id, travas in travas_de(participante).items():
-            dizer(f"{participante.nome.capitalize()} está em dúvida sobre {id} e trava {travas}")
-    if duvidas or fora_do_ar:
-        para_que = f"{fora_do_ar.capitalize()} voltar" if fora_do_ar else "resolver"
-        dizer(f"Para {para_que}: {comando(opcoes.pasta, 'monolito/app.py', '--recuperar')}")
-    return 0 if tudo_certo else 1
+def recuperar_e_mostrar(bancos: Bancos, participantes: Participantes, log: Log) -> None:
+    """Resolve o que outra execução deixou. Mostra o que achou e como cada pedido ficou."""
+    ids = list(duvidas_de(bancos))
+    dizer(abreviar(f"Recuperação: {', '.join(ids) or 'nada'} em dúvida"))
+    recuperar(participantes, log)
+    mostrar_pedidos(bancos, ids)
 
 
 def mostrar_progresso(feitos: int, total: int) -> None:
-    """Se os pedidos são muitos, reescreve uma linha com quantos já foram feitos."""
-    acabou = feitos == total
-    if total > POUCOS and (acabou or num_terminal()):
-        print(f"{feitos} de {total} pedidos", end="\n" if acabou else "\r", flush=True)
+    """Num terminal, reescreve sempre a mesma linha. Fora dele, só escreve a última."""
+    if feitos == total or num_terminal():
+        dizer(f"{feitos} de {total} pedidos", fim="\n" if feitos == total else "\r")
 
 
-def mostrar_em_duvida(pasta: Path) -> None:
+def encerrar(bancos: Bancos, rede: RedeNoTerminal, opcoes: Namespace) -> int:
+    """Dá o veredito, diz quem ficou em dúvida e o que digitar. Devolve o status de saída."""
+    duvidas = duvidas_de(bancos)
+    veredito = julgar(bancos, duvidas, podem_esperar=bool(opcoes.falha or opcoes.sem_recuperar))
+    veredito.mostrar()
+    for quem in participantes_de(bancos):
+        for id, travados in quem.travas().items():
+            aviso = f"{quem.nome.capitalize()} está em dúvida sobre {id} e trava"
+            dizer(abreviar(f"{aviso} {', '.join(travados)}"))
+    if rede.fora_do_ar:
+        dizer(f"Para {rede.fora_do_ar.capitalize()} voltar: {rede.para_voltar}")
+    elif duvidas:
+        dizer(f"Para resolver: {rede.para_voltar}")
+    if opcoes.falha and not rede.fora_do_ar:
+        dizer(f"--falha: ninguém caiu, porque nenhum preparar chegou a {opcoes.falha.quem}")
+    if opcoes.cair_em:
+        dizer(f"--cair-em {opcoes.cair_em}: ninguém caiu, porque o desenho não tem esse passo")
+    return 0 if veredito.tudo_certo else 1
+
+
+def mostrar_em_duvida(bancos: Bancos, log: Log) -> None:
     """Mostra quem prometeu o quê, o que isso trava e o que o log diz. Não resolve nada."""
-    promessas: dict[str, list[str]] = {}
-    for participante in abrir_participantes(pasta, so_leitura=True):
-        for id, travas in travas_de(participante).items():
-            linha = f"  █ {participante.nome.capitalize():10} prometeu e trava {travas}"
-            promessas.setdefault(id, []).append(linha)
-    if not promessas:
+    travas = {quem.nome: quem.travas() for quem in participantes_de(bancos)}
+    ids = dict.fromkeys(id for por_pedido in travas.values() for id in por_pedido)
+    if not ids:
         dizer("Nada em dúvida")
-    log = Log(pasta, so_leitura=True)
-    for id, linhas in promessas.items():
+    for id in ids:
         dizer(f"{id} está em dúvida", "forte")
-        dizer("\n".join(linhas))
-        dizer(f"  O log {'diz: CONFIRMAR' if log.decidiu(id) else 'não diz nada sobre ele'}")
-
-
-def travas_de(participante: Participante) -> dict[str, str]:
-    """Devolve {id de um pedido em dúvida: o que ele trava neste participante, por extenso}."""
-    return {
-        id: ", ".join(participante.negocio.o_que_trava(pedido))
-        for id, pedido in participante.promessas().items()
-    }
+        for nome, por_pedido in travas.items():
+            if id in por_pedido:
+                dizer(f"  █ {nome.capitalize():10} prometeu e trava {', '.join(por_pedido[id])}")
+        if not log.caminho.exists():
+            dizer("  O log sumiu, então ninguém sabe a decisão")
+        else:
+            dizer(f"  O log {'diz: CONFIRMAR' if log.decidiu(id) else 'não diz nada sobre ele'}")
 
 
 def ler_opcoes() -> Namespace:
     """Devolve as opções da linha de comando. Encerra o programa se uma está errada."""
-    parser = LinhaDeComando(__doc__, "monolito")
+    parser = LinhaDeComando(__doc__)
     parser.aceitar_pedidos()
     parser.aceitar_passo()
     parser.aceitar_falha(PARTICIPANTES)
-    parser.add_argument(
-        "--cair-em",
-        metavar="N",
-        type=positivo,
-        help="o programa morre de verdade depois do passo N, da recuperação ou do pedido",
+    ajuda = "o programa morre de verdade depois do passo N, da recuperação ou do pedido"
+    parser.add_argument("--cair-em", metavar="N", type=positivo, help=ajuda)
+    parser.aceitar_modos(
+        {
+            "--estado": "só mostra o estado dos bancos, em JSON",
+            "--limpar": "só restaura os dados iniciais",
+            "--em-duvida": "só mostra quem prometeu o quê, o que isso trava e o que o log diz",
+            "--recuperar": "só recupera e dá o veredito",
+            "--sem-recuperar": "conduz os pedidos sem recuperar antes",
+        }
     )
-    for opcao, ajuda in {
-        "--estado": "só mostra o estado dos quatro bancos, em JSON",
-        "--limpar": "só restaura os dados iniciais",
-        "--em-duvida": "só mostra quem prometeu o quê, o que isso trava e o que o log diz",
-        "--recuperar": "só recupera e dá o veredito",
-        "--sem-recuperar": "conduz os pedidos sem recuperar antes",
-    }.items():
-        parser.add_argument(opcao, action="store_true", help=ajuda)
-    return parser.ler()
+    de_conduzir = [*DE_PEDIDO, "--passo", "--falha", "--cair-em"]
+    sozinhas = dict.fromkeys(["--estado", "--limpar", "--em-duvida"], de_conduzir)
+    return parser.ler(incompativeis={**sozinhas, "--recuperar": DE_PEDIDO})
 
 
 if __name__ == "__main__":

@@ -8,6 +8,8 @@ Desfazer:  muda para cancelado, com o motivo
 O protocolo está em duas_fases/. Leia lado a lado com microsservicos/servico_pedidos.py.
 """
 
+import json
+
 from comum.banco import Banco
 from comum.pedido import Compra, Pedido
 
@@ -15,7 +17,8 @@ TABELAS = """
 CREATE TABLE IF NOT EXISTS pedidos (
     pedido TEXT PRIMARY KEY, cliente TEXT NOT NULL,
     total INTEGER NOT NULL CHECK (typeof(total) = 'integer'),  -- centavos
-    estado TEXT NOT NULL, motivo TEXT);
+    estado TEXT NOT NULL, motivo TEXT,
+    itens TEXT NOT NULL);  -- o que foi pedido, em JSON
 """
 PRECOS = {"livro": 5000, "caneca": 2500, "teclado": 20000, "notebook": 450000}  # centavos
 
@@ -35,7 +38,10 @@ def o_que_trava(pedido: Pedido) -> list[str]:
 
 def prometer(banco: Banco, pedido: Pedido) -> None:
     """Grava o pedido como pendente. Nunca recusa."""
-    banco.execute("INSERT INTO pedidos VALUES (:id, :cliente, :total, 'pendente', NULL)", pedido)
+    banco.execute(
+        "INSERT INTO pedidos VALUES (:id, :cliente, :total, 'pendente', NULL, :itens)",
+        {**pedido, "itens": json.dumps(pedido["itens"])},
+    )
 
 
 def cumprir(banco: Banco, pedido: Pedido) -> None:

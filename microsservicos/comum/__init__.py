@@ -1,9 +1,9 @@
-"""O que as duas arquiteturas usam. Nenhum protocolo está aqui, então leia só o que precisar:
+"""O que as duas lojas usam. Nenhum protocolo está aqui, então leia só o que precisar:
 
-pedido.py        o que é um pedido
-banco.py         o SQLite, e `transacao`
-invariantes.py   o que a loja garante, e o veredito
-pasta.py, opcoes.py, terminal.py, raias.py   a pasta de dados, as opções e a tela
+pedido.py     o que é um pedido
+banco.py      `transacao`: grava tudo ou não grava nada
+veredito.py   o que a loja garante, conferido nos bancos
+pasta.py, opcoes.py, raias.py, terminal.py   os arquivos, a linha de comando e a tela
 """
 
 import sys

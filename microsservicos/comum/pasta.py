@@ -1,129 +1,151 @@
-"""A pasta de dados de uma arquitetura: quem a usa, que nome a loja tem e o que --limpar apaga.
-
-Quem usa a pasta deixa uma transação aberta num banco vazio, PASTA.em-uso. Isso funciona em qualquer
-sistema e acaba quando o processo morre. O arquivo fica ao lado da pasta, porque o Windows não
-renomeia uma pasta que tem um arquivo aberto.
-"""
+"""A pasta de dados de uma loja: abrir os bancos, ler sem mexer em nada e recomeçar do zero."""
 
 import os
+import re
+import shlex
 import shutil
 import sqlite3
-from contextlib import closing
+import sys
+import zlib
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 
-from comum.banco import (
-    Banco,
-    abrir,
-    avisar_se_danificado,
-    conferir_pasta,
-    ler_todos,
-    ocupado,
-    transacao,
-)
-from comum.terminal import dizer, loja_fixa, sair_com_erro
+from comum.banco import Banco, ocupado
+from comum.terminal import WINDOWS, dizer, sair_com_erro
 
-ARQUIVO_DO_NOME = "loja.nome"
-NOMES = "CREATE TABLE IF NOT EXISTS nomes (nome TEXT)"
-# O que o Finder, o Explorador de Arquivos e o KDE deixam numa pasta que alguém abriu.
-DO_SISTEMA = [".DS_Store", "._*", ".localized", "[Dd]esktop.ini", "Thumbs.db", ".directory"]
+RAIZ = Path(__file__).resolve().parents[2]  # a pasta do projeto
 
-_EM_USO: list[Banco] = []  # estas conexões ficam abertas até o processo morrer
+Esquemas = dict[str, str]  # {nome de um banco, como "estoque": o SQL que cria as tabelas dele}
 
 
-def ocupar(pasta: Path) -> None:
-    """Fica com a pasta só para este programa. Encerra o programa se outro a está usando."""
-    if not _tentar_usar(pasta, sozinho=True, segundos_de_espera=1):
-        sair_com_erro(f"outro programa está usando {pasta}")
+class Pasta:
+    """A pasta DADOS/ARQUITETURA, como dados/monolito.
 
-
-def entrar_na_loja(pasta: Path, com_nome_novo: bool) -> str:
-    """Passa a usar a pasta, junto com os outros serviços. Devolve o nome da loja: "loja-3f9c1a".
-
-    com_nome_novo: se a loja troca de nome, caso ninguém esteja usando a pasta. Assim, os eventos de
-    outro dia ou de uma cópia da pasta não chegam a estes bancos. A variável LOJA fixa o nome.
+    dados: o valor de --dados, se houver. programa: o que tem a opção --limpar desta loja.
     """
-    # Os programas que chegam juntos passam por esta transação um de cada vez.
-    with closing(abrir(pasta / ARQUIVO_DO_NOME, NOMES)) as nomes, transacao(nomes):
-        nome = _ler_nome(nomes)
-        if _ninguem_usa(pasta) and (com_nome_novo or loja_fixa() or not nome):
-            nome = loja_fixa() or f"loja-{os.urandom(3).hex()}"
-            nomes.execute("REPLACE INTO nomes (rowid, nome) VALUES (1, ?)", (nome,))
-        if not _tentar_usar(pasta, sozinho=False):
-            sair_com_erro(f"outro programa está usando {pasta}")
-    return nome
 
+    def __init__(self, dados: Path | None, arquitetura: str, programa: str):
+        self.dados = dados
+        self.caminho = (dados or RAIZ / "dados").absolute() / arquitetura
+        self.como_recomecar = f"Para recomeçar do zero: {self.comando(programa, '--limpar')}"
 
-def nome_da_loja(pasta: Path) -> str:
-    """Devolve o último nome que `entrar_na_loja` gravou, sem entrar."""
-    with closing(abrir(pasta / ARQUIVO_DO_NOME, NOMES, so_leitura=True)) as nomes:
-        return _ler_nome(nomes)
+    def comando(self, *palavras: str) -> str:
+        """Devolve o comando que roda um programa sobre esta pasta, para digitar na do projeto."""
+        dados = ["--dados", a_partir_da_raiz(self.dados)] if self.dados else []
+        return " ".join(map(_entre_aspas, [_python_digitado(), *palavras, *dados]))
 
-
-def _ler_nome(nomes: Banco) -> str:
-    linha = nomes.execute("SELECT nome FROM nomes").fetchone()
-    return str(linha[0]) if linha else ""
-
-
-def _ninguem_usa(pasta: Path) -> bool:
-    if not _tentar_usar(pasta, sozinho=True):
-        return False
-    _EM_USO.pop().close()
-    return True
-
-
-def _tentar_usar(pasta: Path, sozinho: bool, segundos_de_espera: int = 0) -> bool:
-    conferir_pasta(pasta.parent)  # onde o SQLite não funciona, a pasta pareceria estar em uso
-    arquivo = pasta.with_suffix(".em-uso")
-    em_uso = sqlite3.connect(arquivo, timeout=segundos_de_espera, isolation_level=None)
-    try:
-        with avisar_se_danificado(arquivo, pasta):
-            em_uso.execute("BEGIN EXCLUSIVE" if sozinho else "BEGIN")
-            em_uso.execute("SELECT * FROM sqlite_master").fetchall()  # só BEGIN não segura nada
-    except sqlite3.OperationalError as erro:
-        if not ocupado(erro):
-            raise
-        em_uso.close()
-        return False
-    _EM_USO.append(em_uso)
-    return True
-
-
-# --- --limpar apaga tudo ou nada, e só o que é da loja ---
-
-
-def preparar_limpeza(pasta: Path, tabelas: dict[str, str]) -> None:
-    """Ocupa a pasta. Encerra o programa se ela está em uso ou tem arquivos de outra pessoa.
-
-    tabelas: {nome do banco: o SQL dele}.
-    """
-    descartaveis = [*DO_SISTEMA, "coordenador.log"]
-    for banco in ARQUIVO_DO_NOME, *(f"{nome}.db" for nome in tabelas):
-        descartaveis += [banco + fim for fim in ("", "-wal", "-shm", "-journal")]
-    for arquivo in sorted(pasta.glob("*")):  # com `--dados .`, esta é a pasta do próprio código
-        if not any(arquivo.match(padrao) for padrao in descartaveis):
-            sair_com_erro(
-                f"nada foi apagado: {pasta} tem arquivos que não são da loja, como {arquivo.name}. "
-                "Tire-os de lá ou escolha outra pasta com --dados"
-            )
-    em_uso = pasta.with_suffix(".em-uso")
-    if em_uso.exists() and em_uso.stat().st_size:  # ninguém grava nele, então está danificado
-        em_uso.unlink()
-    ocupar(pasta)
-
-
-def restaurar_dados(pasta: Path, tabelas: dict[str, str]) -> None:
-    """Depois de `preparar_limpeza`, troca a pasta por uma nova, com os dados iniciais.
-
-    A pasta é renomeada de uma vez, e só depois apagada. Se o sistema não deixa, encerra o programa.
-    """
-    apagada = pasta.with_suffix(".apagada")
-    # No Windows, o que alguém ainda está lendo fica para a próxima vez.
-    shutil.rmtree(apagada, ignore_errors=True)
-    if pasta.exists():
+    @contextmanager
+    def explicar_erros(self, arquivo: Path) -> Iterator[None]:
+        """Encerra o programa se, dentro do bloco, o arquivo não abre ou não é um banco."""
         try:
-            pasta.rename(apagada)
-        except OSError as erro:
-            sair_com_erro(f"nada foi apagado: {erro}")
-        shutil.rmtree(apagada, ignore_errors=True)
-    ler_todos(pasta, tabelas).close()  # cria os bancos
-    dizer(f"{pasta}: dados iniciais restaurados")
+            yield
+        except (OSError, sqlite3.OperationalError) as erro:
+            sair_com_erro(f"não consigo usar {arquivo} ({erro}). Escolha outra pasta com --dados")
+        except sqlite3.DatabaseError:
+            sair_com_erro(f"{arquivo} está danificado. {self.como_recomecar}")
+
+    def abrir(self, nome_do_arquivo: str, sql: str) -> Banco:
+        """Abre um banco e roda o SQL, que cria o que falta sem mexer no que já existe."""
+        arquivo = self.caminho / nome_do_arquivo
+        with self.explicar_erros(arquivo):
+            self.caminho.mkdir(parents=True, exist_ok=True)
+            banco = Banco(arquivo)
+            banco.insistir("PRAGMA page_size = 1024")  # bytes; cada COMMIT grava páginas inteiras
+            banco.insistir("PRAGMA journal_mode = WAL")
+            banco.insistir("BEGIN IMMEDIATE")
+        versao = zlib.crc32(sql.encode()) // 2  # o SQLite guarda um número de 31 bits no arquivo
+        if _versao(banco) in (0, versao):
+            executar_comandos(banco, f"{sql}; PRAGMA user_version = {versao}")
+        else:
+            dizer(f"o SQL do código mudou desde que {arquivo} foi criado. {self.como_recomecar}")
+            with suppress(sqlite3.OperationalError):  # o SQL novo pode citar uma coluna que falta
+                executar_comandos(banco, sql)
+        banco.execute("COMMIT")
+        return banco
+
+    @contextmanager
+    def ler(self, esquemas: Esquemas) -> Iterator[dict[str, Banco]]:
+        """Abre os bancos só para ler. Um que ainda não existe aparece com os dados iniciais."""
+        if self.dados and not self.dados.is_dir():
+            sair_com_erro(f"a pasta {self.dados} não existe. Confira --dados")
+        with ExitStack() as abertos:
+            yield {
+                nome: abertos.enter_context(closing(self._ler_banco(nome, sql)))
+                for nome, sql in esquemas.items()
+            }
+
+    def _ler_banco(self, nome: str, sql: str) -> Banco:
+        arquivo = self.caminho / f"{nome}.db"
+        with self.explicar_erros(arquivo):
+            if arquivo.exists():
+                banco = Banco(arquivo)
+                if _versao(banco):
+                    return banco
+                banco.close()
+        na_memoria = Banco()
+        na_memoria.executescript(sql)
+        return na_memoria
+
+    def limpar(self, esquemas: Esquemas, outros_arquivos: list[str]) -> None:
+        """Apaga os bancos e os outros arquivos da loja e cria bancos novos.
+
+        Se algum programa está com um dos bancos aberto, encerra este, sem apagar nada.
+        """
+        bancos = [f"{nome}.db" for nome in esquemas]
+        for nome in bancos:
+            if _em_uso(self.caminho / nome):
+                sair_com_erro(f"nada foi apagado: feche o programa que usa {self.caminho / nome}")
+        for nome in outros_arquivos + bancos:
+            with self.explicar_erros(self.caminho / nome):
+                for sufixo in ("", "-wal", "-shm", "-journal"):  # o SQLite cria os três últimos
+                    (self.caminho / f"{nome}{sufixo}").unlink(missing_ok=True)
+        for nome, sql in esquemas.items():
+            self.abrir(f"{nome}.db", sql).close()
+        dizer(f"{self.caminho}: dados iniciais restaurados")
+
+
+def executar_comandos(banco: Banco, sql: str) -> None:
+    """Executa vários comandos separados por ";", sem o COMMIT que `executescript` faria antes."""
+    comando = ""
+    for trecho in sql.split(";"):
+        comando += f"{trecho};"
+        if sqlite3.complete_statement(comando):  # senão, o ";" era de um comentário ou de um texto
+            banco.execute(comando)
+            comando = ""
+
+
+def _versao(banco: Banco) -> int:
+    """O resumo do SQL com que o banco foi criado, ou 0 se ele ainda está vazio."""
+    return int(banco.execute("PRAGMA user_version").fetchone()[0])
+
+
+def _em_uso(arquivo: Path) -> bool:
+    """O SQLite só sai do modo WAL se nenhuma outra conexão está com o arquivo aberto."""
+    if not arquivo.exists():
+        return False
+    try:
+        with closing(Banco(arquivo)) as banco:
+            banco.execute("PRAGMA journal_mode = DELETE")
+    except sqlite3.DatabaseError as erro:
+        return ocupado(erro)  # um banco danificado pode ser apagado
+    return False
+
+
+def a_partir_da_raiz(caminho: Path | str) -> str:
+    """Devolve o caminho como se digita na pasta do projeto."""
+    inteiro = Path(os.path.abspath(caminho))
+    return str(inteiro.relative_to(RAIZ) if inteiro.is_relative_to(RAIZ) else inteiro)
+
+
+def _python_digitado() -> str:
+    """Só o nome, como python3, se ele leva a este mesmo Python. Senão, o caminho."""
+    nome = Path(sys.orig_argv[0]).name
+    no_path = Path(shutil.which(nome) or "")
+    return nome if no_path == Path(sys.executable) else a_partir_da_raiz(sys.executable)
+
+
+def _entre_aspas(palavra: str) -> str:
+    if not WINDOWS:
+        return shlex.quote(palavra)
+    return palavra if re.fullmatch(r"[\w./:=\\-]+", palavra) else f'"{palavra}"'

@@ -1,10 +1,12 @@
 """O que é um pedido, quando ele está bem formado e como ganha um id."""
 
 import re
-from typing import TypedDict
+from collections.abc import Iterator
+from itertools import count
+from typing import Any, TypedDict
 
 from comum.banco import Banco
-from comum.terminal import LARGURA, abreviar, dizer
+from comum.terminal import abreviar, dizer
 
 
 class Item(TypedDict):
@@ -33,7 +35,7 @@ class Pedido(Compra):
 
     id: str
     total: int  # centavos
-    motivo: str | None  # None até um serviço recusar
+    motivo: str | None  # None até alguém recusar
 
 
 CENARIOS = {  # o cliente, o produto, a quantidade e o CEP
@@ -52,34 +54,59 @@ def novo_pedido(cliente: str, produto: str, quantidade: int, cep: str) -> Pedido
     return {"cliente": cliente, "itens": [item], "cep": cep}
 
 
+def dar_ids(banco: Banco, pedidos: list[PedidoNovo]) -> Iterator[tuple[str, PedidoNovo]]:
+    """Devolve (id, pedido), um por vez. Grave cada um no banco de Pedidos antes de pedir o próximo.
+
+    Quem veio sem id ganha o próximo p-N livre. Um id que já existe fica de fora, com um aviso.
+    """
+    (gravados,) = banco.execute("SELECT count(*) FROM pedidos").fetchone()
+    citados = {pedido.get("id") for pedido in pedidos}
+    candidatos = (f"p-{numero}" for numero in count(gravados + 1))
+    livres = (id for id in candidatos if id not in citados and not existe(banco, id))
+    repetidos = []
+    for pedido in pedidos:
+        if "id" not in pedido:
+            yield next(livres), pedido
+        elif existe(banco, pedido["id"]):
+            repetidos.append(pedido["id"])
+        else:
+            yield pedido["id"], pedido
+    if repetidos:
+        dizer(abreviar(f"Pedidos que já existiam e ficam como estavam: {', '.join(repetidos)}"))
+
+
+def existe(banco: Banco, id: str) -> bool:
+    """Diz se o banco de Pedidos já tem um pedido com este id."""
+    return banco.execute("SELECT 1 FROM pedidos WHERE pedido = ?", (id,)).fetchone() is not None
+
+
+def conferir_pedido_novo(pedido: Any) -> None:
+    """Como `conferir_pedido`, mas na porta da loja, onde um campo a mais também é um erro."""
+    conferir_pedido(pedido)
+    sobram = pedido.keys() - {"id", "cliente", "itens", "cep"}
+    for item in pedido["itens"]:
+        sobram |= item.keys() - {"produto", "quantidade"}
+    if sobram:
+        raise ValueError(f"não conheço o campo {min(sobram)}")
+
+
 def conferir_pedido(pedido: object) -> None:
-    """Levanta ValueError, com o nome do campo errado, se isto não é um PedidoNovo bem formado."""
+    """Levanta ValueError, com o nome do campo errado, se isto não é um pedido bem formado."""
     if not isinstance(pedido, dict):
         raise ValueError("use um objeto JSON, entre { e }")
-    for campo in ("cliente", "itens", "cep"):
-        if campo not in pedido:
-            raise ValueError(f"falta o campo {campo}")
-    for campo in pedido:
-        if campo not in ("id", "cliente", "itens", "cep"):
-            raise ValueError(f"não conheço o campo {campo!r}")
     if "id" in pedido and not _tem_formato(ID, pedido["id"]):
         raise ValueError("id: use de 1 a 64 caracteres entre A-Z a-z 0-9 . _ -")
-    if not _nome_valido(pedido["cliente"]):
+    if not _nome_valido(pedido.get("cliente")):
         raise ValueError("cliente: use de 1 a 64 caracteres")
-    if not _tem_formato(CEP, pedido["cep"]):
+    if not _tem_formato(CEP, pedido.get("cep")):
         raise ValueError("cep: use oito dígitos, com ou sem hífen")
-    _conferir_itens(pedido["itens"])
-
-
-def _conferir_itens(itens: object) -> None:
+    itens = pedido.get("itens")
     if not isinstance(itens, list) or not 1 <= len(itens) <= 50:
-        raise ValueError("itens: use de 1 a 50")
+        raise ValueError("itens: use uma lista com 1 a 50 itens")
     for item in itens:
-        if not isinstance(item, dict) or item.keys() != {"produto", "quantidade"}:
-            raise ValueError("itens: cada um só tem produto e quantidade")
-        if not _nome_valido(item["produto"]):
-            raise ValueError("produto: use de 1 a 64 caracteres")
-        if type(item["quantidade"]) is not int or not 1 <= item["quantidade"] <= 1000:
+        if not isinstance(item, dict) or not _nome_valido(item.get("produto")):
+            raise ValueError("itens: cada um precisa de um produto, com 1 a 64 caracteres")
+        if type(item.get("quantidade")) is not int or not 1 <= item["quantidade"] <= 1000:
             raise ValueError("quantidade: use um número inteiro de 1 a 1000")
     if len({item["produto"] for item in itens}) < len(itens):
         raise ValueError("itens: não repita um produto")
@@ -91,24 +118,3 @@ def _nome_valido(valor: object) -> bool:
 
 def _tem_formato(padrao: re.Pattern[str], valor: object) -> bool:
     return isinstance(valor, str) and padrao.fullmatch(valor) is not None
-
-
-def existe(banco: Banco, id: str) -> bool:
-    """Diz se o banco de Pedidos já tem um pedido com este id."""
-    return banco.execute("SELECT 1 FROM pedidos WHERE pedido = ?", (id,)).fetchone() is not None
-
-
-def escolher_id(banco: Banco, pedido: PedidoNovo) -> str:
-    """Devolve o id do pedido ou, se ele veio sem id, o próximo p-N livre no banco de Pedidos."""
-    if "id" in pedido:
-        return pedido["id"]
-    numero = banco.execute("SELECT ifnull(max(rowid), 0) + 1 FROM pedidos").fetchone()[0]
-    while existe(banco, f"p-{numero}"):
-        numero += 1
-    return f"p-{numero}"
-
-
-def dizer_repetidos(ids: list[str]) -> None:
-    """Avisa que estes pedidos não mudaram nada, porque os ids deles já existiam."""
-    if ids:
-        dizer(abreviar(f"Pedidos que já existiam, e ficam como estavam: {', '.join(ids)}", LARGURA))

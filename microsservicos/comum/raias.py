@@ -1,20 +1,36 @@
-"""Um diagrama de sequência em texto, com uma raia por participante e uma mensagem por linha."""
+"""Um diagrama de sequência em texto: uma raia (coluna) para cada um, e um passo em cada linha."""
 
 from collections.abc import Collection
+from typing import NamedTuple
 
 from comum.terminal import LARGURA, abreviar
 
-MARGEM = 11  # a coluna da primeira raia; antes dela vem o id do pedido
+MARGEM = 11  # a coluna da primeira raia; antes dela vêm o id do pedido e o número do passo
+PONTO, QUEDA = "●", "×"  # o que acontece dentro de uma raia
+IDA, VOLTA = "─", "═"  # o traço de uma seta
+
+
+class Passo(NamedTuple):
+    """Uma seta de uma raia para outra ou, sem `para`, algo que acontece numa raia só."""
+
+    pedido: str  # o id
+    de: str
+    texto: str
+    para: str = ""
+    sinal: str = ""  # QUEDA no lugar do PONTO, ou VOLTA no lugar da IDA
+    nota: str = ""  # um complemento do texto
+    numero: int = 0  # 0 se o passo não é numerado
+
+
+def passo_de_queda(pedido: str, quem: str, quando: str) -> Passo:
+    """Devolve o passo de --falha, igual nas duas lojas. quando: como "antes-de-gravar"."""
+    return Passo(pedido, quem, f"{quem.capitalize()} cai {quando.replace('-', ' ')}", sinal=QUEDA)
 
 
 class Raias:
-    """Monta as linhas do desenho, de até 79 colunas.
+    """Monta as linhas do desenho, de até 79 colunas. nomes: da esquerda para a direita."""
 
-    nomes: os das raias, da esquerda para a direita. marca: o sinal de uma raia marcada.
-    """
-
-    def __init__(self, nomes: list[str], marca: str):
-        self.marca = marca
+    def __init__(self, nomes: list[str]):
         extensao = LARGURA - 1 - MARGEM
         self.colunas = {
             nome: MARGEM + posicao * extensao // (len(nomes) - 1)
@@ -29,70 +45,54 @@ class Raias:
             linha = _sobrepor(linha, max(inicio, len("pedido ")), nome.capitalize())
         return linha.rstrip()
 
-    def ponto(
-        self, rotulo: str, onde: str, texto: str, marcadas: Collection[str] = (), sinal: str = "●"
-    ) -> str:
-        """Devolve a linha do que acontece dentro de um participante.
-
-        rotulo: até 10 caracteres, antes das raias. marcadas: as raias que levam a `marca`.
-        """
-        linha, coluna = self._vazia(rotulo, marcadas), self.colunas[onde]
-        texto = abreviar(texto, 60)
-        a_direita, a_esquerda = LARGURA - coluna - 3, coluna - MARGEM - 2
-        if len(texto) <= a_direita or a_direita > a_esquerda:
-            return _sobrepor(linha, coluna, f"{sinal} {abreviar(texto, a_direita)} ").rstrip()
-        texto = f" {abreviar(texto, a_esquerda)} "
-        return _sobrepor(linha, coluna - len(texto), texto + sinal).rstrip()
-
-    def seta(
-        self,
-        rotulo: str,
-        de: str,
-        para: str,
-        texto: str,
-        marcadas: Collection[str] = (),
-        traco: str = "─",
-        nota: str = "",
-    ) -> str:
-        """Devolve a linha de uma mensagem. nota: o que vem depois da seta, se couber.
-
-        Se um texto como "NÃO: motivo" não cabe na seta, o motivo vai para uma segunda linha.
-        """
-        origem, destino = self.colunas[de], self.colunas[para]
-        esquerda, direita = sorted((origem, destino))
-        motivo = ""
-        if len(texto) > direita - esquerda - 4:
-            texto, _, motivo = texto.partition(": ")
-        linha = _com_seta(self._vazia(rotulo, marcadas), origem, destino, texto, traco)
-        if nota and direita + len(nota) + 2 < LARGURA:
-            linha = _sobrepor(linha, direita + 1, f" {nota} ")
-        if motivo:
-            id, _, _ = rotulo.partition(" ")  # sem o número do passo
-            de_baixo = _sobrepor(self._vazia(id, marcadas), esquerda + 1, f" {motivo} ")
-            return f"{linha.rstrip()}\n{abreviar(de_baixo.rstrip(), LARGURA)}"
-        return linha.rstrip()
-
-    def queda(self, rotulo: str, quem: str, quando: str, marcadas: Collection[str] = ()) -> str:
-        """Devolve a linha de --falha, igual nas duas lojas. quando: como "antes-de-gravar"."""
-        texto = f"{quem.capitalize()} cai {quando.replace('-', ' ')}"
-        return self.ponto(rotulo, quem, texto, marcadas, sinal="×")
-
-    def _vazia(self, rotulo: str, marcadas: Collection[str]) -> str:
+    def linha(self, passo: Passo, travadas: Collection[str] = ()) -> str:
+        """Devolve a linha de um passo. travadas: as raias que levam um `█`."""
+        rotulo = abreviar(passo.pedido, MARGEM - 1)
+        if passo.numero:
+            rotulo = f"{abreviar(passo.pedido, 6):4} {passo.numero:2}"
         linha = rotulo.ljust(LARGURA)
         for nome, coluna in self.colunas.items():
-            linha = _sobrepor(linha, coluna, self.marca if nome in marcadas else "│")
-        return linha
+            linha = _sobrepor(linha, coluna, "█" if nome in travadas else "│")
+        desenhar = self._seta if passo.para else self._ponto
+        return desenhar(linha, passo).rstrip()
+
+    def _ponto(self, linha: str, passo: Passo) -> str:
+        coluna = self.colunas[passo.de]
+        linha = _sobrepor(linha, coluna, passo.sinal or PONTO)
+        if passo.nota:  # depois da raia seguinte, para não cobrir a trava dela
+            seguinte = min(outra for outra in self.colunas.values() if outra > coluna)
+            linha = _ao_lado(linha, seguinte, seguinte, passo.nota)
+        return _ao_lado(linha, coluna, coluna, passo.texto)
+
+    def _seta(self, linha: str, passo: Passo) -> str:
+        origem, destino = self.colunas[passo.de], self.colunas[passo.para]
+        esquerda, direita = sorted((origem, destino))
+        comprimento = direita - esquerda - 2  # uma coluna é da ponta da seta
+        dentro, fora = passo.texto, passo.nota
+        if len(fora) > _espaco_a_direita(direita) and fora:
+            dentro, fora = f"{dentro}: {fora}", ""
+        if len(dentro) >= comprimento:
+            dentro, fora = "", dentro
+        elif len(dentro) + 2 < comprimento:
+            dentro = f" {dentro} "
+        haste = dentro.center(comprimento, passo.sinal or IDA)
+        linha = _sobrepor(linha, esquerda + 1, f"{haste}►" if origem < destino else f"◄{haste}")
+        if linha[origem] == "│":
+            linha = _sobrepor(linha, origem, "├" if origem < destino else "┤")
+        return _ao_lado(linha, esquerda, direita, fora) if fora else linha
 
 
-def _com_seta(linha: str, origem: int, destino: int, texto: str, traco: str) -> str:
-    comprimento = abs(origem - destino) - 2  # uma coluna é da ponta da seta
-    texto = f" {texto} " if len(texto) + 2 < comprimento else abreviar(texto, comprimento)
-    haste = texto.center(comprimento, traco)
-    if linha[origem] == "│":
-        linha = _sobrepor(linha, origem, "├" if origem < destino else "┤")
-    if origem < destino:
-        return _sobrepor(linha, origem + 1, f"{haste}►")
-    return _sobrepor(linha, destino + 1, f"◄{haste}")
+def _ao_lado(linha: str, esquerda: int, direita: int, texto: str) -> str:
+    """Escreve à direita de um trecho da linha ou, se ali não cabe, do lado que tem mais espaço."""
+    a_direita, a_esquerda = _espaco_a_direita(direita), esquerda - MARGEM - 2
+    if a_direita >= min(len(texto), a_esquerda):
+        return _sobrepor(linha, direita + 1, f" {abreviar(texto, a_direita)} ")
+    texto = f" {abreviar(texto, a_esquerda)} "
+    return _sobrepor(linha, esquerda - len(texto), texto)
+
+
+def _espaco_a_direita(coluna: int) -> int:
+    return LARGURA - coluna - 2
 
 
 def _sobrepor(linha: str, coluna: int, texto: str) -> str:

@@ -1,10 +1,11 @@
-"""Tudo o que importa o pika, a biblioteca do RabbitMQ. Comece por fila.py, que basta para a lição:
+"""O RabbitMQ. Só este pacote usa a biblioteca pika. Leia nesta ordem, até onde quiser:
 
-fila.py            exchange, fila, publicar, receber, ack e mensagens mortas
-consumidor.py      o laço de um serviço, que reconecta quando a conexão cai
-conexao.py         onde está o RabbitMQ, e por que não deu para entrar
-no.py              liga um RabbitMQ só nosso, se a máquina não tem um rodando
-administracao.py   conta e apaga as filas de uma LOJA
+topologia.py        o exchange, as filas e as mensagens mortas
+fila.py             publicar, receber e dar o ack
+consumidor.py       o laço de um serviço, que reconecta quando a conexão cai
+recibos.py          como quem publica sabe que o RabbitMQ guardou o evento
+conexao.py          onde está o RabbitMQ, e por que não deu para entrar
+broker_privado.py   liga um RabbitMQ só nosso, se a máquina não tem um rodando
 """
 
 from comum.terminal import configurar_terminal, sair_com_erro

@@ -9,7 +9,7 @@ from pika import Connection, URLParameters, exceptions
 from pika.adapters.utils import connection_workflow as workflow
 from pika.exceptions import AMQPError
 
-from comum.terminal import legivel, sair_com_erro, variavel
+from comum.terminal import dizer, legivel, sair_com_erro, variavel
 
 URL_PADRAO = "amqp://guest:guest@localhost:5672/"
 FORMATO_DA_URL = r"""(?ix) amqps?://
@@ -18,11 +18,11 @@ FORMATO_DA_URL = r"""(?ix) amqps?://
     (:\d+)?                           # a porta
     ([/?][^@]*)?                      # o vhost e as opções
 """
-
+NINGUEM_RESPONDE = "ninguém responde"
 SEM_MEMORIA = "ele está com pouca memória ou pouco espaço em disco"
 DEMOROU = "a resposta não chegou a tempo"
 MOTIVOS: dict[type[BaseException], str] = {  # só o que uma turma costuma encontrar
-    ConnectionRefusedError: "ninguém responde",
+    ConnectionRefusedError: NINGUEM_RESPONDE,
     socket.gaierror: "não achei uma máquina com esse nome. Confira RABBITMQ_URL",
     exceptions.StreamLostError: "a conexão caiu",
     exceptions.ConnectionBlockedTimeout: SEM_MEMORIA,
@@ -36,22 +36,10 @@ class SemConexao(AMQPError):
     """Não dá para usar o RabbitMQ agora. O texto diz por quê."""
 
 
-class NinguemResponde(SemConexao):
-    """Nenhum programa atende em nenhum dos endereços."""
-
-
-def enderecos() -> list[URLParameters]:
-    """Devolve os endereços de RABBITMQ_URL. Levanta ValueError se um deles não é AMQP."""
+def ler_enderecos() -> list[URLParameters]:
+    """Devolve os endereços de RABBITMQ_URL. Encerra o programa se um deles não é AMQP."""
     urls = variavel("RABBITMQ_URL") or URL_PADRAO
     return [_ler_endereco(url.strip()) for url in urls.split(",")]
-
-
-def conferir_enderecos() -> None:
-    """Encerra o programa se RABBITMQ_URL não serve. Chame antes de gravar qualquer coisa."""
-    try:
-        enderecos()
-    except ValueError as erro:
-        sair_com_erro(str(erro))
 
 
 def _ler_endereco(url: str) -> URLParameters:
@@ -59,29 +47,25 @@ def _ler_endereco(url: str) -> URLParameters:
         with suppress(ValueError, TypeError):
             endereco = URLParameters(url)
             endereco.heartbeat = 30  # segundos
-            # Com pouca memória ou pouco disco, o RabbitMQ segura quem publica.
-            endereco.blocked_connection_timeout = 30
+            endereco.blocked_connection_timeout = 30  # sem memória, o RabbitMQ segura quem publica
             return endereco
     # O valor da variável e o erro do pika ficam fora da tela, porque podem mostrar a senha.
-    raise ValueError("RABBITMQ_URL não é um endereço AMQP. Use amqp://USUARIO:SENHA@MAQUINA:5672/")
+    sair_com_erro("RABBITMQ_URL não é um endereço AMQP. Use amqp://USUARIO:SENHA@MAQUINA:5672/")
 
 
-def conectar() -> tuple[Connection, str]:
+def conectar(enderecos: list[URLParameters]) -> tuple[Connection, str]:
     """Entra no primeiro endereço que aceitar. Devolve a conexão e "máquina:porta".
 
-    Se nenhum aceita, levanta SemConexao, ou NinguemResponde, com o motivo de cada um.
+    Se nenhum aceita, levanta SemConexao, com o motivo de cada um.
     """
-    erros = {}
-    for endereco in enderecos():
+    motivos = []
+    for endereco in enderecos:
         onde = f"{endereco.host}:{endereco.port}"
         try:
             return Connection(endereco), onde
         except (AMQPError, workflow.AMQPConnectorException, OSError) as erro:
-            erros[onde] = _desembrulhar(erro)
-    texto = "; ".join(f"{onde}: {explicar(erro)}" for onde, erro in erros.items())
-    if all(isinstance(erro, ConnectionRefusedError) for erro in erros.values()):
-        raise NinguemResponde(texto)
-    raise SemConexao(texto)
+            motivos.append(f"{onde}: {explicar(_desembrulhar(erro))}")
+    raise SemConexao("; ".join(motivos))
 
 
 def _desembrulhar(erro: BaseException) -> BaseException:
@@ -107,12 +91,30 @@ def explicar(erro: BaseException) -> str:
 
 
 @contextmanager
-def prazo() -> Iterator[None]:
+def timeout_vira_sem_conexao() -> Iterator[None]:
     """Troca o TimeoutError de uma chamada ao pika, que espera 10 segundos, por SemConexao.
 
-    Use como `@prazo()`. Assim, ninguém confunde esse erro com um de uma função de negócio.
+    Assim, ninguém confunde esse erro com um TimeoutError de uma função de negócio.
     """
     try:
         yield
     except TimeoutError as erro:
         raise SemConexao(DEMOROU) from erro
+
+
+class Espera:
+    """Diz por que um programa espera o RabbitMQ, uma vez para cada motivo. quem: o nome dele."""
+
+    def __init__(self, quem: str):
+        self.quem = quem
+        self.motivos_ditos: set[str] = set()
+
+    def avisar(self, motivo: str) -> None:
+        """Escreve o motivo, se ele ainda não foi dito."""
+        if motivo not in self.motivos_ditos:
+            dizer(f"{self.quem}: esperando o RabbitMQ: {motivo}")
+        self.motivos_ditos.add(motivo)
+
+    def terminar(self) -> None:
+        """Esquece os motivos, porque o programa entrou."""
+        self.motivos_ditos.clear()

@@ -3,104 +3,61 @@
 import time
 from argparse import Namespace
 from collections.abc import Callable, Mapping
+from threading import Event
 from typing import NoReturn
 
-from pika.exceptions import AMQPError, StreamLostError
+from pika import URLParameters
+from pika.exceptions import AMQPError
 
-from comum.banco import abrir
 from comum.opcoes import MOMENTOS, LinhaDeComando
-from comum.pasta import entrar_na_loja, nome_da_loja
-from comum.terminal import DO_LANCADOR, configurar_terminal, dizer
-from mensageria.conexao import SEM_MEMORIA, NinguemResponde, conectar, conferir_enderecos, explicar
+from comum.terminal import configurar_terminal, dizer
+from mensageria.conexao import SEM_MEMORIA, Espera, conectar, explicar, ler_enderecos
 from mensageria.fila import Fila
-from saga.coreografia import Tratador
-from saga.falhas import Falhas, FilaComFalhas
-from saga.servico import RESPOSTAS, FilaDeEventos, Servico
-from saga.validacao import conferir_anotadas, conferir_servico
-
-Atendimento = Callable[[Servico, FilaDeEventos], NoReturn]  # o que fazer enquanto a conexão dura
+from saga.ambiente import abrir_servico, nome_da_loja, ouvir_entrada, pasta_da_saga
+from saga.falhas import FilaComFalhas
+from saga.servico import FilaDeEventos, Servico, Tratador
 
 
-def servir(nome: str, tabelas: str, ouve: Mapping[str, Tratador], descricao: str) -> NoReturn:
+def main(nome: str, tabelas: str, ouve: Mapping[str, Tratador], descricao: str) -> NoReturn:
     """É o `main` de todo serviço, menos Pedidos. descricao: o texto do --help."""
     configurar_terminal()
-    parser = LinhaDeComando(descricao, "microsservicos")
+    parser = LinhaDeComando(descricao)
     parser.aceitar_passo()
-    ajuda = f"morre de verdade no primeiro lote: {' ou '.join(MOMENTOS)}"
-    parser.add_argument("--falha", metavar="QUANDO", choices=MOMENTOS, help=ajuda)
-    opcoes = parser.ler()
-    consumir(abrir_servico(nome, tabelas, ouve, opcoes), opcoes, atender)
+    parser.add_argument("--falha", choices=MOMENTOS, help="morre de verdade no primeiro lote")
+    opcoes = parser.parse_args()
+    enderecos = ler_enderecos()
+    enter = ouvir_entrada(opcoes.passo)
+    servir(abrir_servico(nome, tabelas, ouve, opcoes.dados), enderecos, opcoes, enter)
 
 
-def atender(servico: Servico, fila: FilaDeEventos) -> NoReturn:
-    """Processa um lote depois do outro."""
-    while True:
-        if fila.esperar():
-            servico.processar_lote(fila)
+def servir(
+    servico: Servico,
+    enderecos: list[URLParameters],
+    opcoes: Namespace,
+    enter: Event,
+    abrir_sagas: Callable[[Servico, FilaDeEventos, int], int] | None = None,
+) -> NoReturn:
+    """Processa um lote depois do outro, até o programa morrer.
 
-
-def consumir(servico: Servico, opcoes: Namespace, atendimento: Atendimento) -> NoReturn:
-    """Conecta e chama `atendimento`, como o `atender` acima. Se a conexão cai, recomeça."""
-    loja = nome_da_loja(opcoes.pasta)
-    falhas = Falhas(servico.nome, opcoes)
-    avisos = Avisos(servico.nome)
+    enter: o que `ouvir_entrada` devolveu. abrir_sagas: a função de Pedidos, que os outros não têm.
+    """
+    nome = nome_da_loja(pasta_da_saga(opcoes.dados))
+    espera = Espera(servico.nome)
     while True:
         try:
-            conexao, onde = conectar()
+            conexao, onde = conectar(enderecos)
             with conexao:
-                conexao.add_on_connection_blocked_callback(avisos.bloqueado)
-                fila = Fila(conexao, loja, servico.nome)
-                avisos.ouvindo(fila, onde)
-                atendimento(servico, FilaComFalhas(fila, falhas))
-        except AMQPError as erro:
-            avisos.desconectado(erro)
+                conexao.add_on_connection_blocked_callback(lambda *_: espera.avisar(SEM_MEMORIA))
+                fila = Fila(conexao, nome, servico.nome)
+                dizer(f"{servico.nome}: ouvindo a fila {fila.nome}, em {onde}")
+                espera.terminar()
+                com_falhas = FilaComFalhas(fila, servico.nome, opcoes, enter)
+                ultimo_aberto = 0
+                while True:
+                    if abrir_sagas:
+                        ultimo_aberto = abrir_sagas(servico, com_falhas, ultimo_aberto)
+                    if fila.esperar():
+                        servico.processar_lote(com_falhas)
+        except AMQPError as erro:  # o que estava sem ack volta para a fila
+            espera.avisar(explicar(erro))
         time.sleep(0.5)
-
-
-def abrir_servico(
-    nome: str,
-    tabelas: str,
-    ouve: Mapping[str, Tratador],
-    opcoes: Namespace,
-    com_nome_novo: bool = False,
-) -> Servico:
-    """Entra na loja e devolve o serviço, com o banco dele. com_nome_novo: veja `entrar_na_loja`.
-
-    Encerra o programa se RABBITMQ_URL não serve, ou se `ouve` ou o banco discordam de EVENTOS.
-    """
-    conferir_servico(nome, ouve)
-    conferir_enderecos()
-    entrar_na_loja(opcoes.pasta, com_nome_novo)
-    banco = abrir(opcoes.pasta / f"{nome}.db", tabelas + RESPOSTAS)
-    conferir_anotadas(banco, "respostas", opcoes.pasta / f"{nome}.db")
-    return Servico(nome, ouve, banco)
-
-
-class Avisos:
-    """O que um serviço diz sobre a conexão dele. O mesmo motivo não aparece duas vezes seguidas."""
-
-    def __init__(self, servico: str):
-        self.servico = servico
-        self.ultimo_motivo = ""
-
-    def ouvindo(self, fila: Fila, onde: str) -> None:
-        """Diz a fila, o endereço do RabbitMQ e se outro programa ouve a mesma fila."""
-        aviso = f"{self.servico}: ouvindo a fila {fila.nome}, em {onde}"
-        if fila.outros_consumidores:
-            aviso += f" (outras conexões ouvindo: {fila.outros_consumidores})"
-        dizer(aviso)
-        self.ultimo_motivo = ""
-
-    def desconectado(self, erro: AMQPError) -> None:
-        """Diz por que o serviço espera. Sob o lançador, rabbitmq.py já diz que não há RabbitMQ."""
-        if not (DO_LANCADOR and isinstance(erro, (NinguemResponde, StreamLostError))):
-            self._esperando(explicar(erro))
-
-    def bloqueado(self, *_: object) -> None:
-        """Repassa o aviso do RabbitMQ de que ele parou de aceitar eventos."""
-        self._esperando(SEM_MEMORIA)
-
-    def _esperando(self, motivo: str) -> None:
-        if motivo != self.ultimo_motivo:
-            dizer(f"{self.servico}: esperando o RabbitMQ: {motivo}")
-        self.ultimo_motivo = motivo

@@ -2,7 +2,6 @@
 
 coreografia.py   a tabela dos eventos: quem publica e quem ouve cada um
 servico.py       o que todo serviço faz: recebe, grava, publica e dá o ack
-falhas.py        quem cai, e quando
-validacao.py     confere eventos e respostas, e você pode pular
-diagrama.py      só desenha, e você pode pular
+falhas.py        o caminho entre um serviço e a fila dele: quem cai, e quando
+validacao.py, ambiente.py, diagrama.py   conferem, abrem a pasta e desenham; você pode pular
 """

@@ -8,12 +8,10 @@ Se alguém recusa, a saga volta por onde veio, e cada um compensa o que fez (Gar
 """
 
 import json
-from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
 
-from comum.banco import Banco
 from comum.pedido import Pedido
 
 
@@ -37,11 +35,8 @@ EVENTOS = {  # na ordem em que podem acontecer
     "pedido.concluido": Rota("pedidos", []),  # ninguém ouve
     "pedido.cancelado": Rota("pedidos", []),
 }
-# Todo serviço publica alguma coisa. O lançador os inicia na ordem em que aparecem na tabela.
+# Todo serviço publica alguma coisa. Eles são iniciados na ordem em que aparecem na tabela.
 SERVICOS = list(dict.fromkeys(rota.publicador for rota in EVENTOS.values()))
-
-Resposta = tuple[str, Pedido]  # o tipo do evento a publicar e o pedido que vai nele
-Tratador = Callable[[Banco, Pedido], Resposta]  # a função que trata um evento (handler)
 
 
 @dataclass
@@ -73,6 +68,9 @@ class Evento:
         return pedido
 
 
-def novo_evento(tipo: str, pedido: Pedido) -> Evento:
-    """Devolve o evento deste tipo que leva este pedido. Não grava nem publica nada."""
-    return Evento(f"{pedido['id']}:{tipo}", json.dumps(pedido))
+def novo_evento(tipo: str, pedido: Pedido, **campos: object) -> Evento:
+    """Devolve o evento deste tipo que leva este pedido. Não grava nem publica nada.
+
+    campos: o que muda ou entra no pedido daqui em diante, como motivo="saldo insuficiente".
+    """
+    return Evento(f"{pedido['id']}:{tipo}", json.dumps({**pedido, **campos}))

@@ -6,28 +6,27 @@ tabela das respostas é a caixa de entrada (inbox) e a caixa de saída (outbox) 
 "Microservices Patterns", 2018, cap. 3).
 """
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Protocol
 
 from comum.banco import Banco, transacao
-from saga.coreografia import Evento, Tratador, novo_evento
+from comum.pedido import Pedido
+from saga.coreografia import Evento
 from saga.validacao import conferir_resposta
 
 RESPOSTAS = """
 CREATE TABLE IF NOT EXISTS respostas (  -- causa: o id do evento que chegou, ou o de um pedido novo
     causa TEXT PRIMARY KEY, evento TEXT NOT NULL, corpo TEXT NOT NULL);  -- a resposta
 """
-LOTE = 200  # quantos eventos, no máximo, um serviço trata de uma vez
+
+Tratador = Callable[[Banco, Pedido], Evento]  # a função que trata um evento (handler)
 
 
 class FilaDeEventos(Protocol):
     """O que um serviço precisa de uma fila. A do RabbitMQ está em mensageria/fila.py."""
 
-    def esperar(self) -> bool:
-        """Espera um pouco e diz se há algum evento para receber."""
-
     def receber(self) -> list[Evento]:
-        """Devolve os eventos que já chegaram, até um LOTE."""
+        """Devolve os eventos que já chegaram, que são um lote."""
 
     def publicar(self, eventos: list[Evento]) -> None:
         """Põe cada evento nas filas de quem o ouve."""
@@ -75,14 +74,14 @@ class Servico:
         return resposta
 
     def agir(self, evento: Evento) -> Evento:
-        """Chama a função que trata este evento e devolve a resposta dela, como um evento.
+        """Chama a função que trata este evento e devolve a resposta dela.
 
-        Levanta ValueError se a tabela EVENTOS não permite essa resposta.
+        Levanta ValueError se o serviço não pode dar essa resposta.
         """
         tratar = self.ouve[evento.tipo]
         resposta = tratar(self.banco, evento.pedido)
         conferir_resposta(self.nome, evento, resposta)
-        return novo_evento(*resposta)
+        return resposta
 
     def anotada(self, causa: str) -> Evento | None:
         """Devolve a resposta que `anotar` gravou para esta causa, ou None."""

@@ -1,7 +1,8 @@
 """O Two-Phase Commit (2PC), sem nada da loja. Leia nesta ordem:
 
-coordenador.py    as duas fases, a recuperação e o log
+coordenador.py    as duas fases e a recuperação
 participante.py   o que todo participante faz: promete e depois cumpre ou desfaz
-rede.py           o caminho entre os dois: quem cai, e quando
+log.py            onde o coordenador grava as decisões
+falhas.py         o caminho entre o coordenador e os participantes: quem cai, e quando
 diagrama.py       só desenha, e você pode pular
 """

@@ -1,4 +1,4 @@
-"""O que todo participante da 2PC faz: promete (prepare) e depois cumpre (commit) ou desfaz (abort).
+"""O que todo participante do 2PC faz: promete (prepare) e depois cumpre (commit) ou desfaz (abort).
 
 A promessa é gravada antes do SIM, com o pedido inteiro. Até saber o que o coordenador decidiu, quem
 prometeu não pode desistir nem deixar outro pedido mexer no que travou.
@@ -76,42 +76,29 @@ class Participante:
             if pedido:
                 self.negocio.desfazer(self.banco, pedido, motivo)
 
-    def retirar_promessa(self, id: str) -> Pedido | None:
-        """Apaga a promessa e devolve o pedido dela, ou None se não havia promessa."""
-        pedido = self.promessas().get(id)
-        self.banco.execute("DELETE FROM promessas WHERE pedido = ?", (id,))
-        return pedido
-
     def promessas(self) -> dict[str, Pedido]:
         """Devolve {id: pedido}, com o que foi prometido e ainda não foi cumprido nem desfeito."""
         linhas = self.banco.execute("SELECT pedido, corpo FROM promessas")
         return {id: json.loads(corpo) for id, corpo in linhas}
 
+    def retirar_promessa(self, id: str) -> Pedido | None:
+        """Apaga a promessa e devolve o pedido dela, ou None se não havia promessa."""
+        linha = self.banco.execute("SELECT corpo FROM promessas WHERE pedido = ?", (id,)).fetchone()
+        self.banco.execute("DELETE FROM promessas WHERE pedido = ?", (id,))
+        return json.loads(linha[0]) if linha else None
+
+    def travas(self) -> dict[str, list[str]]:
+        """Devolve {id de um pedido em dúvida: o que ele trava}, como {"p-1": ["livro"]}."""
+        linhas = self.banco.execute("SELECT pedido, corpo FROM promessas")
+        return {id: self.negocio.o_que_trava(json.loads(corpo)) for id, corpo in linhas}
+
     def recusar_travado(self, pedido: Pedido) -> None:
         """Levanta Recusa se um pedido em dúvida trava algo de que este pedido precisa.
 
-        Como os pedidos vêm um de cada vez, isso só acontece com --sem-recuperar. Recusar em vez de
+        Como os pedidos vêm um de cada vez, isso só acontece depois de uma falha. Recusar em vez de
         esperar evita o deadlock.
         """
-        for id, prometido in self.promessas().items():
+        for id, travados in self.travas().items():
             for recurso in self.negocio.o_que_trava(pedido):
-                if recurso in self.negocio.o_que_trava(prometido):
+                if recurso in travados:
                     raise Recusa(f"{recurso} travado por {id}, em dúvida")
-
-
-class ParticipanteRemoto(Protocol):
-    """Um participante como o coordenador o vê. Qualquer mensagem pode levantar SemResposta."""
-
-    nome: str
-
-    def preparar(self, pedido: Pedido) -> None:
-        """Pede o voto. Voltar sem exceção é SIM, e Recusa é NÃO."""
-
-    def confirmar(self, id: str) -> None:
-        """Manda cumprir a promessa. Repetir não faz mal."""
-
-    def abortar(self, id: str, motivo: str) -> None:
-        """Manda desfazer a promessa. Repetir não faz mal."""
-
-    def promessas(self) -> dict[str, Pedido]:
-        """Pergunta sobre que pedidos ele está em dúvida, e devolve {id: pedido}."""

@@ -1,4 +1,4 @@
-"""Um nó do RabbitMQ só nosso. Este arquivo não faz parte da lição, e você pode pular.
+"""Um nó (servidor) do RabbitMQ só nosso. Este arquivo não faz parte da lição, e você pode pular.
 
 O nó é o `rabbitmq-server` instalado. Ele nasce vazio e morre junto com o programa que o ligou,
 mesmo com `kill -9`. (Manual do RabbitMQ, "Configuration" e "Networking".)

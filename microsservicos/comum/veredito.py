@@ -1,0 +1,176 @@
+"""O veredito: o que cada banco guarda de um pedido, e se as invariantes da loja são verdadeiras.
+
+    estoque       inicial = quantidade + o que os pedidos levaram, e cada um levou o que pediu
+    dinheiro      inicial = saldo + o que eles pagaram, cada um o seu total, do seu cliente
+    atomicidade   um pedido que terminou está em todos os bancos ou em nenhum
+    término       nada ficou pendente nem em dúvida
+
+Tudo vem dos bancos, e a loja pode estar rodando. Por isso, lemos sempre o estado de um pedido antes
+das partes dele: se ele já tinha terminado, elas não mudam mais.
+"""
+
+import json
+import sqlite3
+import textwrap
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from comum.banco import Banco
+from comum.pedido import existe
+from comum.terminal import LARGURA, POUCOS, abreviar, dizer, reais
+
+Bancos = Mapping[str, Banco]  # {nome, como "estoque": o banco dele}
+Duvidas = Mapping[str, list[str]]  # no 2PC, {id de um pedido: quem ainda tem uma promessa dele}
+
+
+class Parte(NamedTuple):
+    """Onde um banco guarda a sua parte de um pedido, e como dizer cada linha dessa tabela."""
+
+    tabela: str  # tem a coluna `pedido`
+    por_extenso: Callable[[Any], str]  # recebe a linha, que se lê como um dicionário
+
+
+def unidades(item: Any) -> str:
+    """Diz um produto e uma quantidade, como "2 livros"."""
+    return f"{item['quantidade']} {item['produto']}{'' if item['quantidade'] == 1 else 's'}"
+
+
+def cobranca(pedido: Any) -> str:
+    """Diz um total e um cliente, como "R$ 100,00 de ana"."""
+    return f"{reais(pedido['total'])} de {pedido['cliente']}"
+
+
+PARTES = {  # um serviço novo entra no veredito com uma linha aqui
+    "estoque": Parte("reservas", unidades),
+    "pagamentos": Parte("cobrancas", cobranca),
+    "envio": Parte("envios", lambda envio: "um pacote"),
+}
+
+# Cada consulta acha as contas que não fecham: o nome, o que saiu dela e o que os pedidos têm.
+ESTOQUE_ERRADO = """
+    SELECT produto, inicial - p.quantidade AS saiu, ifnull(sum(r.quantidade), 0) AS nos_pedidos
+      FROM produtos p LEFT JOIN reservas r USING (produto)
+     GROUP BY produto HAVING saiu <> nos_pedidos"""
+SALDO_ERRADO = """
+    SELECT cliente, inicial - saldo AS saiu, ifnull(sum(total), 0) AS nos_pedidos
+      FROM clientes LEFT JOIN cobrancas USING (cliente)
+     GROUP BY cliente HAVING saiu <> nos_pedidos"""
+
+
+class Veredito(NamedTuple):
+    """Se todas as invariantes conferidas são verdadeiras, e as linhas que dizem isso."""
+
+    tudo_certo: bool
+    texto: str
+
+    def mostrar(self) -> None:
+        """Escreve o veredito na tela."""
+        dizer(self.texto, "verde" if self.tudo_certo else "vermelho")
+
+
+def julgar(bancos: Bancos, duvidas: Duvidas, podem_esperar: bool) -> Veredito:
+    """Confere as invariantes. podem_esperar: se um pedido pendente ou em dúvida é aceitável."""
+    esperando = [f"{id} continua pendente" for id in pendentes(bancos)]
+    esperando += [f"{id} continua em dúvida" for id in duvidas]
+    erros = [*_erros_nas_contas(bancos), *_erros_nos_pedidos(bancos, duvidas)]
+    if not podem_esperar:
+        erros += [("término", erro) for erro in esperando]
+    if erros:
+        linhas = [abreviar(f"Veredito: {nome} FALHA: {erro}") for nome, erro in erros[:3]]
+        if len(erros) > 3:
+            invariantes = ", ".join(dict.fromkeys(nome for nome, _ in erros[3:]))
+            linhas.append(f"e mais {len(erros) - 3}, de {invariantes}")
+        return Veredito(False, "\n".join(linhas))
+    if esperando:
+        return Veredito(True, "Veredito: até aqui, estoque, dinheiro e atomicidade: tudo certo")
+    return Veredito(True, "Veredito: estoque, dinheiro, atomicidade, término: tudo certo")
+
+
+def _erros_nas_contas(bancos: Bancos) -> Iterator[tuple[str, str]]:
+    for produto, saiu, reservado in bancos["estoque"].execute(ESTOQUE_ERRADO):
+        yield "estoque", f"{produto}: saíram {saiu}, e os pedidos têm {reservado}"
+    for cliente, saiu, cobrado in bancos["pagamentos"].execute(SALDO_ERRADO):
+        yield "dinheiro", f"{cliente}: saíram {saiu} centavos, e os pedidos têm {cobrado}"
+
+
+def _erros_nos_pedidos(bancos: Bancos, duvidas: Duvidas) -> Iterator[tuple[str, str]]:
+    for pedido in _linhas(bancos["pedidos"], "SELECT * FROM pedidos"):
+        id, estado = pedido["pedido"], pedido["estado"]
+        partes = partes_de(bancos, id)
+        pediu = sorted(map(unidades, json.loads(pedido["itens"])))
+        if partes["estoque"] not in ([], pediu):
+            yield "estoque", f"{id} pediu {', '.join(pediu)} e levou {', '.join(partes['estoque'])}"
+        if partes["pagamentos"] not in ([], [cobranca(pedido)]):
+            yield "dinheiro", f"{id} cobrou {partes['pagamentos'][0]}, e não {cobranca(pedido)}"
+        for nome, parte in partes.items():
+            prometeu = nome in duvidas.get(id, [])  # então vai cumprir
+            if estado == "concluido" and not parte and not prometeu:
+                yield "atomicidade", f"{id} foi concluído, e {nome.capitalize()} não tem nada"
+            if estado == "cancelado" and parte:
+                yield "atomicidade", f"{id} foi cancelado, e {nome.capitalize()} tem {parte[0]}"
+    for nome in _com_parte(bancos):
+        for (id,) in bancos[nome].execute(f"SELECT DISTINCT pedido FROM {PARTES[nome].tabela}"):
+            if not existe(bancos["pedidos"], id):
+                yield "atomicidade", f"{id} está em {nome.capitalize()}, e não em Pedidos"
+
+
+def partes_de(bancos: Bancos, id: str) -> dict[str, list[str]]:
+    """Devolve {nome do banco: o que ele guarda deste pedido}, como {"estoque": ["2 livros"]}."""
+    partes = {}
+    for nome in _com_parte(bancos):
+        tabela, por_extenso = PARTES[nome]
+        linhas = _linhas(bancos[nome], f"SELECT * FROM {tabela} WHERE pedido = ?", id)
+        partes[nome] = sorted(map(por_extenso, linhas))
+    return partes
+
+
+def _com_parte(bancos: Bancos) -> list[str]:
+    return [nome for nome in PARTES if nome in bancos]
+
+
+def _linhas(banco: Banco, consulta: str, *valores: str) -> sqlite3.Cursor:
+    cursor = banco.cursor()
+    cursor.row_factory = sqlite3.Row
+    return cursor.execute(consulta, valores)
+
+
+def pendentes(bancos: Bancos) -> list[str]:
+    """Devolve os ids dos pedidos que ainda não terminaram."""
+    consulta = "SELECT pedido FROM pedidos WHERE estado = 'pendente'"
+    return [id for (id,) in bancos["pedidos"].execute(consulta)]
+
+
+def situacao(bancos: Bancos, id: str) -> str:
+    """Devolve o estado do pedido, com o motivo se houver, como "cancelado: saldo insuficiente"."""
+    consulta = "SELECT estado || ifnull(': ' || motivo, '') FROM pedidos WHERE pedido = ?"
+    linha = bancos["pedidos"].execute(consulta, (id,)).fetchone()
+    return str(linha[0]) if linha else "não registrado"
+
+
+def mostrar_pedidos(bancos: Bancos, ids: list[str]) -> None:
+    """Mostra como está cada pedido e o que os bancos têm dele ou, se são muitos, só os conta."""
+    if len(ids) > POUCOS:
+        for texto, quantos in Counter(situacao(bancos, id) for id in ids).most_common():
+            dizer(abreviar(f"{quantos:7} {texto}"), "forte")
+        return
+    for id in ids:
+        dizer(abreviar(f"{abreviar(id, 20)} {situacao(bancos, id)}"), "forte")
+        partes = partes_de(bancos, id).items()
+        textos = [f"{nome.capitalize()}: {', '.join(parte) or 'nada'}" for nome, parte in partes]
+        dizer(textwrap.indent(textwrap.fill("; ".join(textos), LARGURA - 4), "    "))
+
+
+def estado_em_json(bancos: Bancos) -> str:
+    """Devolve o texto de --estado, com as mesmas chaves e a mesma ordem nas duas lojas."""
+    pedidos = bancos["pedidos"].execute("SELECT pedido, estado, motivo, total FROM pedidos")
+    tudo = {
+        "pedidos": {
+            id: {"estado": estado, "motivo": motivo, "total": total}
+            for id, estado, motivo, total in pedidos
+        },
+        "produtos": dict(bancos["estoque"].execute("SELECT produto, quantidade FROM produtos")),
+        "clientes": dict(bancos["pagamentos"].execute("SELECT cliente, saldo FROM clientes")),
+        "envios": dict(bancos["envio"].execute("SELECT pedido, situacao FROM envios")),
+    }
+    return json.dumps(tudo, sort_keys=True, indent=2, ensure_ascii=False)

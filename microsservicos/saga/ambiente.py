@@ -1,0 +1,70 @@
+"""O que um programa da saga encontra ao começar: a pasta, o nome da loja e quem o iniciou.
+
+O nome da loja, como loja-3f9c1a, vai no exchange e nas filas. Ele nasce e some com os bancos, para
+que um banco novo nunca receba um evento antigo.
+"""
+
+import os
+import re
+from collections.abc import Mapping
+from contextlib import closing
+from pathlib import Path
+from threading import Event
+
+from comum.pasta import RAIZ, Pasta
+from comum.terminal import ler_linhas, sair_com_erro, variavel
+from saga.servico import RESPOSTAS, Servico, Tratador
+from saga.validacao import conferir_servico
+
+DO_LANCADOR = bool(variavel("DO_LANCADOR"))  # se foi orquestracao.py que iniciou este programa
+ARQUIVO_DO_NOME = "loja.nome"  # é um banco, porque vários serviços podem criá-lo ao mesmo tempo
+
+
+def nome_escolhido() -> str:
+    """Devolve o nome que está na variável LOJA, ou "". Encerra o programa se ele não serve."""
+    nome = variavel("LOJA")
+    if not re.fullmatch(r"[\w-]*", nome):
+        sair_com_erro("LOJA: use só letras, dígitos, - e _")
+    return nome
+
+
+def pasta_da_saga(dados: Path | None) -> Pasta:
+    """Devolve a pasta dos bancos. dados: o valor de --dados. Cada LOJA tem o seu padrão."""
+    if not nome_escolhido():
+        return Pasta(dados, "microsservicos", "orquestracao.py")
+    padrao = RAIZ / "dados" / "lojas" / nome_escolhido()
+    pasta = Pasta(dados or padrao, "microsservicos", "orquestracao.py")
+    pasta.como_recomecar = "Para recomeçar do zero, ponha um nome novo em LOJA"
+    return pasta
+
+
+def nome_da_loja(pasta: Pasta) -> str:
+    """Devolve o nome da loja. Uma pasta nova ganha o que está em LOJA, ou um sorteado."""
+    nome_novo = nome_escolhido() or f"loja-{os.urandom(3).hex()}"
+    with closing(pasta.abrir(ARQUIVO_DO_NOME, "CREATE TABLE IF NOT EXISTS nomes (nome)")) as banco:
+        banco.execute("INSERT OR IGNORE INTO nomes (rowid, nome) VALUES (1, ?)", (nome_novo,))
+        return str(banco.execute("SELECT nome FROM nomes").fetchone()[0])
+
+
+def abrir_servico(
+    nome: str, tabelas: str, ouve: Mapping[str, Tratador], dados: Path | None
+) -> Servico:
+    """Devolve o serviço, com o banco dele. Encerra o programa se `ouve` discorda de EVENTOS."""
+    try:
+        conferir_servico(nome, ouve)
+    except ValueError as erro:
+        sair_com_erro(str(erro))
+    pasta = pasta_da_saga(dados)
+    nome_da_loja(pasta)  # uma pasta nova ganha o nome antes de ganhar um banco
+    return Servico(nome, ouve, pasta.abrir(f"{nome}.db", tabelas + RESPOSTAS))
+
+
+def ouvir_entrada(passo: bool = False) -> Event:
+    """Devolve um Event que cada Enter marca. Quando a entrada acaba, o programa também acaba.
+
+    Só lê a entrada com --passo ou sob o lançador. Ali, ela é um pipe, que acaba quando ele morre.
+    """
+    enter = Event()
+    if passo or DO_LANCADOR:
+        ler_linhas(ao_ler=lambda linha: enter.set(), ao_acabar=lambda: os._exit(0))
+    return enter

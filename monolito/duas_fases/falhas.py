@@ -1,0 +1,152 @@
+"""O caminho entre o coordenador e os participantes, onde agem --falha, --cair-em e --passo.
+
+Aqui, uma mensagem é uma chamada de função, e cada uma é um passo do desenho. Um participante que
+caiu não atende mais nenhuma, e quem chama recebe SemResposta na hora. Numa rede de verdade, o
+coordenador só chegaria a essa conclusão depois de um prazo (timeout).
+
+Leia lado a lado com microsservicos/saga/falhas.py.
+"""
+
+from abc import ABC, abstractmethod
+from argparse import Namespace
+from pathlib import Path
+
+from comum.opcoes import Queda
+from comum.pedido import Pedido
+from comum.raias import QUEDA, Passo, passo_de_queda
+from comum.terminal import dizer, morrer, perguntar, sair_com_erro
+from duas_fases.diagrama import COORDENADOR, Diagrama
+from duas_fases.log import Log
+from duas_fases.participante import Participante, Recusa, SemResposta
+
+
+class Rede(ABC):
+    """Numera os passos e lembra quem caiu. queda: o valor de --falha."""
+
+    def __init__(self, queda: Queda | None):
+        self.queda = queda
+        self.fora_do_ar = queda.quem if queda and not queda.quando else ""
+        self.passos = 0
+
+    @abstractmethod
+    def acompanhar(self, passo: Passo) -> None:
+        """É chamado a cada passo, que o terminal desenha e a simulação anota."""
+
+    def dar_passo(self, id: str, de: str, texto: str, para: str = "", nota: str = "") -> None:
+        """Conta mais um passo do pedido `id`."""
+        self.passos += 1
+        self.acompanhar(Passo(id, de, texto, para, nota=nota, numero=self.passos))
+
+    def talvez_derrubar(self, id: str, quem: str, quando: str) -> None:
+        """Tira o participante do ar, até o fim do programa, se é ele e é agora que --falha pede."""
+        if self.queda == (quem, quando) and not self.fora_do_ar:
+            self.fora_do_ar = quem
+            self.acompanhar(passo_de_queda(id, quem, quando))
+
+    def responde(self, quem: str) -> bool:
+        """Diz se este participante está no ar."""
+        return quem != self.fora_do_ar
+
+
+class ParticipanteNaRede(Participante):
+    """Um participante como o coordenador o vê. Qualquer mensagem pode levantar SemResposta."""
+
+    def __init__(self, participante: Participante, rede: Rede):
+        super().__init__(participante.nome, participante.negocio, participante.banco)
+        self.rede = rede
+        self.silencio = f"{self.nome.capitalize()} não responde"
+
+    def preparar(self, pedido: Pedido) -> None:
+        """Pede o voto. É só aqui que alguém cai, num dos três momentos de --falha."""
+        id = pedido["id"]
+        self.rede.dar_passo(id, COORDENADOR, "preparar", para=self.nome)
+        self.rede.talvez_derrubar(id, self.nome, "antes-de-gravar")
+        self._exigir_que_esteja_no_ar(id)
+        try:
+            super().preparar(pedido)
+        except Recusa as recusa:
+            self._votar(id, "NÃO", nota=str(recusa))
+            raise
+        self._votar(id, "SIM", nota=f"trava {', '.join(self.negocio.o_que_trava(pedido))}")
+
+    def confirmar(self, id: str) -> None:
+        """Leva o aviso e traz o `feito`, que os livros chamam de ack."""
+        self._avisar(id, "confirmar")
+        super().confirmar(id)
+        self._responder(id, "feito")
+
+    def abortar(self, id: str, motivo: str) -> None:
+        """Leva o aviso e traz o `feito`."""
+        self._avisar(id, "abortar")
+        super().abortar(id, motivo)
+        self._responder(id, "feito")
+
+    def promessas(self) -> dict[str, Pedido]:
+        """Pergunta o que ficou em dúvida. Isto não é um passo do desenho."""
+        if not self.rede.responde(self.nome):
+            raise SemResposta(self.silencio)
+        return super().promessas()
+
+    def _votar(self, id: str, voto: str, nota: str) -> None:
+        self.rede.talvez_derrubar(id, self.nome, "antes-de-responder")
+        self._responder(id, voto, nota)
+        self.rede.talvez_derrubar(id, self.nome, "depois-de-responder")
+
+    def _avisar(self, id: str, aviso: str) -> None:
+        self.rede.dar_passo(id, COORDENADOR, aviso, para=self.nome)
+        self._exigir_que_esteja_no_ar(id)
+
+    def _responder(self, id: str, resposta: str, nota: str = "") -> None:
+        self._exigir_que_esteja_no_ar(id)
+        self.rede.dar_passo(id, self.nome, resposta, para=COORDENADOR, nota=nota)
+
+    def _exigir_que_esteja_no_ar(self, id: str) -> None:
+        if not self.rede.responde(self.nome):
+            self.rede.dar_passo(id, COORDENADOR, self.silencio)
+            raise SemResposta(self.silencio)
+
+
+class LogComPassos(Log):
+    """O log, com um passo do desenho para cada decisão e cada consulta."""
+
+    def __init__(self, caminho: Path, rede: Rede):
+        super().__init__(caminho)
+        self.rede = rede
+
+    def decidir(self, id: str) -> None:
+        """Grava primeiro, para que uma morte neste passo já encontre a decisão no disco."""
+        super().decidir(id)
+        self.rede.dar_passo(id, COORDENADOR, "CONFIRMAR", nota="no log")
+
+    def decidiu(self, id: str) -> bool:
+        """Consulta o log e mostra o que achou."""
+        decidido = super().decidiu(id)
+        texto = "o log tem CONFIRMAR" if decidido else "não há decisão gravada: ABORTAR"
+        self.rede.dar_passo(id, COORDENADOR, texto)
+        return decidido
+
+
+class RedeNoTerminal(Rede):
+    """A rede do programa de verdade. opcoes: as de app.py. para_voltar: o comando que recupera."""
+
+    def __init__(self, opcoes: Namespace, diagrama: Diagrama, para_voltar: str):
+        super().__init__(opcoes.falha)
+        self.opcoes = opcoes
+        self.diagrama = diagrama
+        self.para_voltar = para_voltar
+        self.desenha_tudo = True  # com muitos pedidos, só uma queda é desenhada
+
+    def acompanhar(self, passo: Passo) -> None:
+        """Desenha o passo. Depois morre ou espera um Enter, se as opções pedem."""
+        if passo.sinal == QUEDA:
+            dizer(self.diagrama.desenhar(passo), "vermelho")
+        elif passo.numero == self.opcoes.cair_em:
+            dizer(self.diagrama.desenhar(passo))
+            dizer(f"--cair-em {passo.numero}: o programa morre aqui", "vermelho")
+            dizer(f"Para voltar: {self.para_voltar}")
+            morrer()
+        elif self.opcoes.passo:
+            if not perguntar(self.diagrama.desenhar(passo)):
+                sair_com_erro("--passo: a entrada acabou, e ninguém pode teclar Enter")
+        elif self.desenha_tudo:
+            dizer(self.diagrama.desenhar(passo))
