@@ -18,20 +18,21 @@ from typing import Any
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "microsservicos"))
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "monolito"))
 
-import app
 from apoio import RABBITMQ, Loja, esperar
-from comum.banco import Banco, abrir, ler_todos
 from comum.invariantes import violacoes
+from mensageria.administracao import apagar_filas
+from rastro import PENDENTES, tabelas
+from verificador.casos import SUCESSO, numerar
+
+import app
+from comum.banco import Banco, abrir, ler_todos
 from comum.opcoes import LinhaDeComando, positivo
 from comum.terminal import RAIZ, configurar_terminal, dizer, ouvir_entrada
-from mensageria.administracao import apagar_filas
 from mensageria.conexao import conectar
 from mensageria.fila import Fila
-from rastro import PENDENTES, tabelas
 from saga.coreografia import SERVICOS, Evento, novo_evento
 from saga.servico import Servico
 from servico_pedidos import OUVE, registrar
-from verificador.casos import SUCESSO, numerar
 
 RESPOSTAS = {  # o que cada serviço publica quando tudo dá certo
     "estoque": "estoque.reservado",

@@ -145,7 +145,7 @@ def situacao(bancos: Bancos, id: str) -> str:
     """Devolve o estado do pedido, com o motivo se houver, como "cancelado: saldo insuficiente"."""
     consulta = "SELECT estado || ifnull(': ' || motivo, '') FROM pedidos WHERE pedido = ?"
     linha = bancos["pedidos"].execute(consulta, (id,)).fetchone()
-    return str(linha[0]) if linha else "não registrado"
+    return str(linha[0]) if linha else "sem registro"
 
 
 def mostrar_pedidos(bancos: Bancos, ids: list[str]) -> None:

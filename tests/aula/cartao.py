@@ -4,16 +4,15 @@ Na loja, ninguém paga duas vezes porque a cobrança e a anotação da resposta 
 operadora do cartão é outra empresa, e o nosso COMMIT não chega lá. Basta o Python para rodar.
 """
 
-import sqlite3
+from argparse import ArgumentParser
 from contextlib import suppress
 
 import caminhos  # noqa: F401
 from comum.banco import Banco, transacao
-from comum.opcoes import LinhaDeComando
 from comum.pedido import Pedido
 from comum.terminal import configurar_terminal, dizer, reais
 from pedidos import criar
-from saga.coreografia import Resposta, novo_evento
+from saga.coreografia import Evento, novo_evento
 from saga.servico import RESPOSTAS, Servico
 
 DOIS_LIVROS = criar(
@@ -47,11 +46,11 @@ def vender(com_chave: bool) -> None:
     """Entrega o mesmo evento duas vezes ao Servico de verdade, que morre na primeira."""
     operadora = Operadora()
 
-    def cobrar(banco: Banco, pedido: Pedido) -> Resposta:
+    def cobrar(banco: Banco, pedido: Pedido) -> Evento:
         operadora.cobrar(pedido["total"], chave=pedido["id"] if com_chave else None)
-        return "pagamento.aprovado", pedido
+        return novo_evento("pagamento.aprovado", pedido)
 
-    banco = sqlite3.connect(":memory:", isolation_level=None)
+    banco = Banco()
     banco.executescript(RESPOSTAS)
     pagamentos = Servico("pagamentos", {"estoque.reservado": cobrar}, banco)
     evento = novo_evento("estoque.reservado", DOIS_LIVROS)
@@ -73,7 +72,7 @@ def vender(com_chave: bool) -> None:
 
 if __name__ == "__main__":
     configurar_terminal()
-    LinhaDeComando(__doc__).ler()
+    ArgumentParser(description=__doc__).parse_args()
     dizer("Ana compra 2 livros no cartão. Primeiro, sem chave de idempotência:", "forte")
     vender(com_chave=False)
     dizer("Agora, com o id do pedido como chave de idempotência:", "forte")

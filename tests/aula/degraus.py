@@ -1,75 +1,51 @@
-"""Os degraus de 1 a 5 na tela: a função, a aposta, a história que o verificador achou e a lição."""
+"""Os degraus de 1 a 5 na tela: a função, a aposta, a história que a busca achou e a lição."""
 
 import inspect
-import re
-import sys
+import textwrap
+from argparse import ArgumentParser
 from collections.abc import Callable
-from dataclasses import dataclass
 from difflib import SequenceMatcher
-from typing import Any
+from typing import NamedTuple
 
-from comum.opcoes import LinhaDeComando
-from comum.terminal import LARGURA, configurar_terminal, dizer
-from verificador import narracao
-from verificador.busca import continuar, explorar, linhas_fatais, mais_simples
-from verificador.desfecho import Desfecho, apurar
-from verificador.historia import Acao, Falha, Historia, Violacao
-from verificador.modelo import Modelo
-from verificador.vida import Funcao
+from comum.raias import QUEDA
+from comum.terminal import LARGURA, configurar_terminal, dizer, perguntar
+from simulacao.busca import Falha
+from simulacao.casos import DUAS_CANECAS, Caso
+from simulacao.historia import Codigo, Historia, LojaSimulada, historias
+from simulacao.relato import contar
 
-EM_QUE_LINHA = "Ana pede 2 canecas. Morrer em que linha dá errado? Ou em nenhuma?"
-
-Criterio = Callable[[Historia[Any]], bool]
+Funcao = Callable[..., None]
 
 
-@dataclass
-class Degrau:
-    """Uma função curta, que está em `modelo`, e o que o degrau diz sobre ela."""
+class Degrau(NamedTuple):
+    """Uma função curta, a loja em que ela roda e o que o degrau diz sobre ela."""
 
     titulo: str
-    modelo: Modelo[Any]
-    violacao: Violacao | None  # a de que a lição fala; se a busca achar outra, a função mudou
+    funcao: Funcao
+    loja: Callable[[Codigo, Caso], LojaSimulada]
     licao: str
-    pergunta: str = EM_QUE_LINHA
-    gabarito: Callable[[Desfecho], set[str]] | None = None  # as apostas certas, noutra pergunta
-    se_nenhuma: str = "Pode morrer em qualquer linha: nada dá errado."
-    preferir: Criterio | None = None  # escolhe entre as histórias que servem
-    exemplo: Modelo[Any] | None = None  # outra loja para o desenho, se nada dá errado
-
-    @property
-    def funcao(self) -> Funcao:
-        """A função que aparece na tela."""
-        return self.modelo.codigo.funcoes[0]
-
-
-def morre_depois_de(acao: Acao) -> Criterio:
-    """Devolve o critério que aceita as histórias com uma morte logo depois desta ação."""
-
-    def aceita(historia: Historia[Any]) -> bool:
-        acoes = [passo.o_que for passo in historia.passos]
-        return (acao, Falha.MORTE) in zip(acoes, acoes[1:])
-
-    return aceita
+    da_errado: bool = True  # se a busca discordar disto, alguém mudou a função
+    exemplo: str = ""  # das histórias que servem, a tela mostra a primeira que tem este texto
+    caso: Caso = DUAS_CANECAS
+    pergunta: str = "Ana pede 2 canecas. Morrer em que linha dá errado? Ou em nenhuma?"
 
 
 def apresentar(descricao: str, degraus: list[Degrau], sexto: Callable[[], None]) -> None:
     """Mostra o degrau que a linha de comando pede, ou todos. descricao: o texto do --help."""
     configurar_terminal()
-    parser = LinhaDeComando(descricao)
+    parser = ArgumentParser(description=descricao.partition("\n\n")[0])
     ajuda = "de 1 a 6; sem N, todos, com um Enter entre um e outro"
     parser.add_argument("degrau", metavar="N", nargs="?", type=int, choices=range(1, 7), help=ajuda)
-    escolhido = parser.ler().degrau
+    escolhido = parser.parse_args().degrau
     anterior = degraus[0]
     for numero, degrau in enumerate(degraus, 1):
         if escolhido in (None, numero):
             mostrar_titulo(numero, degrau.titulo)
             mostrar_funcao(degrau.funcao, anterior.funcao)
-            aposta = perguntar(f"Preveja: {degrau.pergunta} ")
-            licao = mostrar_resposta(degrau, aposta)
-            if escolhido:
-                dizer(licao)
-            else:
-                perguntar(f"{licao} (Enter) ")
+            perguntar(textwrap.fill(f"Preveja: {degrau.pergunta}", LARGURA - 1) + " ")
+            mostrar_resposta(degrau)
+            if not escolhido:
+                perguntar("(Enter) ")
         anterior = degrau
     if escolhido in (None, 6):
         sexto()
@@ -78,15 +54,6 @@ def apresentar(descricao: str, degraus: list[Degrau], sexto: Callable[[], None])
 def mostrar_titulo(numero: int, titulo: str) -> None:
     """Escreve a primeira linha de um degrau."""
     dizer(f"Degrau {numero} de 6: {titulo} ".ljust(LARGURA, "═"), "forte")
-
-
-def perguntar(texto: str) -> str:
-    """Mostra o texto e devolve a linha digitada. Se a entrada acabou, é como um Enter sozinho."""
-    print(texto, end="", flush=True)
-    linha: str = sys.stdin.readline()
-    if not linha or not sys.stdin.isatty():  # nenhum terminal mostrou o Enter
-        print()
-    return linha.strip()
 
 
 def mostrar_funcao(funcao: Funcao, anterior: Funcao) -> None:
@@ -105,40 +72,31 @@ def mostrar_funcao(funcao: Funcao, anterior: Funcao) -> None:
             dizer(f"{primeira + 1 + posicao:4} {sinal} {corpo[posicao]}", cor)
 
 
-def mostrar_resposta(degrau: Degrau, aposta: str) -> str:
-    """Mostra um contraexemplo ou, se não há, uma história que dá certo. Devolve a lição."""
-    modelo = degrau.modelo
-    historias = mais_simples(modelo)
-    if not historias:
-        modelo = degrau.exemplo or modelo
-    qualquer = historias[0] if historias else Historia(modelo.inicio())
-    historia = next(filter(degrau.preferir, historias or explorar(modelo)), qualquer)
-    if not historia.violacao:
-        historia = continuar(modelo, historia)
-    desfecho = apurar(modelo, historia)
-    narracao.mostrar(desfecho)
-
-    if not historia.violacao:
-        certas, frase = {"nenhuma", "nada"}, degrau.se_nenhuma
-    elif historia.mortes:
-        linhas = [str(linha) for linha in linhas_fatais(modelo, historia.mortes[0].quem)]
-        certas, frase = set(linhas), f"Linhas em que morrer dá errado: {', '.join(linhas)}"
+def mostrar_resposta(degrau: Degrau) -> None:
+    """Tenta todas as mortes. Conta uma história que dá errado ou, se não há, uma que dá certo."""
+    codigo = Codigo(degrau.funcao.__code__.co_filename, lambda: degrau.funcao)
+    todas = list(historias([degrau.loja(codigo, degrau.caso)], max_falhas=1, tipos=[Falha.MORTE]))
+    erradas = [historia for historia in todas if historia.erro]
+    servem = erradas or todas
+    relatos = (relato for relato in map(contar, servem) if degrau.exemplo in relato)
+    dizer(next(relatos, None) or contar(servem[0]))
+    if not erradas:
+        dizer("Pode morrer em qualquer linha, e as contas sempre fecham.", "verde")
+    elif not erradas[0].plano.falhas:
+        dizer("Dá errado sem que ninguém morra.", "vermelho")
     else:
-        certas, frase = set(), "Dá errado sem que ninguém morra."
-    if degrau.gabarito:
-        certas = degrau.gabarito(desfecho)
-    dizer(julgar_aposta(aposta, certas) + frase, "" if historia.violacao else "verde")
-    if historia.violacao is degrau.violacao:
-        return degrau.licao
-    if historia.violacao:
-        return "A função mudou, e agora o problema é o do desenho acima."
-    return "Você consertou este degrau."
+        dizer(linhas_fatais(erradas), "vermelho")
+    if bool(erradas) == degrau.da_errado:
+        dizer(degrau.licao, "forte")
+    else:
+        dizer("A função mudou, e a resposta agora é essa.", "forte")
 
 
-def julgar_aposta(aposta: str, certas: set[str]) -> str:
-    """Devolve "Você acertou. ", "Você errou. " ou "", se não há uma aposta no que foi digitado."""
-    sem_centavos = re.sub(r"[.,]0+\b", "", aposta.lower())
-    palpites = set(re.findall(r"\d+|\b(?:nenhuma|nada|ningu.m|ana|carla)\b", sem_centavos))
-    if not palpites:
-        return ""
-    return "Você acertou. " if palpites <= certas else "Você errou. "
+def linhas_fatais(erradas: list[Historia]) -> str:
+    """Diz em que linhas dá errado morrer, para quem morre na primeira destas histórias."""
+    registros = [registro for historia in erradas for registro in historia.narrar()]
+    mortes = [registro for registro in registros if registro.passo.sinal == QUEDA]
+    quem = mortes[0].passo.de
+    linhas = {linha.numero for passo, linha, *_ in mortes if linha and passo.de == quem}
+    numeros = ", ".join(map(str, sorted(linhas)))
+    return f"Linhas em que a morte de {quem.capitalize()} dá errado: {numeros}"

@@ -9,15 +9,12 @@ quarto de propósito. Leia as funções, mude uma e rode de novo. Só os degraus
 
 import caminhos  # noqa: F401
 from comum.banco import transacao
-from degraus import Degrau, apresentar, morre_depois_de
+from degraus import Degrau, apresentar
 from duas_fases.coordenador import conduzir, confirmar_em_todos, recuperar
-from modelos_dos_degraus import Degrau2PC
+from lojas_dos_degraus import ComQuatroBancos, ComUmBanco
 from sexto_degrau import SextoDegrau
-from verificador.casos import SEM_ENTREGA
-from verificador.desfecho import Desfecho
-from verificador.historia import Acao, Violacao
-from verificador.modelo_2pc import Modelo2PC
-from verificador.mutacao import Fonte
+from simulacao.casos import CENARIO
+from simulacao.loja_2pc import Loja2PC
 
 
 def um_commit(pedido, participantes, banco):
@@ -26,13 +23,13 @@ def um_commit(pedido, participantes, banco):
             participante.fazer(pedido)
 
 
-def quatro_commits(pedido, participantes):
+def quatro_commits(pedido, participantes, log):
     for participante in participantes:
         with transacao(participante.banco):  # um COMMIT de cada vez
             participante.fazer(pedido)
 
 
-def prometer_e_cumprir(pedido, participantes):
+def prometer_e_cumprir(pedido, participantes, log):
     for participante in participantes:
         participante.preparar(pedido)  # grava uma promessa
     for participante in reversed(participantes):
@@ -56,55 +53,53 @@ def cansar_de_esperar(pedido, participantes, log):
         participante.confirmar(pedido["id"])
 
 
-def quanto_pagou(desfecho: Desfecho) -> set[str]:
-    """Devolve os jeitos de dizer, em reais ou em centavos, quanto o cliente pagou."""
-    pago = desfecho.conta.pago
-    return {str(pago // 100), str(pago)} if pago else {"0", "nada"}
-
-
 DEGRAUS = [
     Degrau(
         "os quatro participantes num banco só, com um COMMIT",
-        Degrau2PC(um_commit, um_banco=True),
-        violacao=None,
+        um_commit,
+        ComUmBanco,
         licao="O COMMIT grava tudo ou não grava nada. Se der, use um banco só.",
-        preferir=morre_depois_de(Acao.OBEDECE),
+        da_errado=False,
+        exemplo="morre",
     ),
     Degrau(
         "cada participante tem o seu banco e o seu COMMIT",
-        Degrau2PC(quatro_commits, SEM_ENTREGA),
-        violacao=Violacao.INVARIANTE,
+        quatro_commits,
+        ComQuatroBancos,
         licao="Carla pagou por nada, porque cada COMMIT gravou sem esperar os outros.",
+        caso=CENARIO["envio-recusado"],
         pergunta="Carla pede 1 caneca, e Envio não atende o CEP dela. Quanto ela paga?",
-        gabarito=quanto_pagou,
     ),
     Degrau(
         "primeiro todos prometem, e só depois alguém age",
-        Degrau2PC(prometer_e_cumprir),
-        violacao=Violacao.INVARIANTE,
-        licao="Falta gravar a decisão. Quem volta não sabe qual foi e aborta.",
+        prometer_e_cumprir,
+        ComQuatroBancos,
+        licao="Falta gravar a decisão. Na volta, o coordenador não sabe qual foi e aborta.",
     ),
     Degrau(
         "a decisão é gravada antes de alguém agir",
-        Degrau2PC(decidir_no_log),
-        violacao=None,
-        licao="O log guarda a decisão. Até o coordenador voltar, tudo fica travado.",
-        preferir=morre_depois_de(Acao.DECIDE),
+        decidir_no_log,
+        ComQuatroBancos,
+        licao="O log guarda a decisão, mas tudo fica travado até o coordenador voltar.",
+        da_errado=False,
+        exemplo="o log tem CONFIRMAR",
     ),
     Degrau(
         "e se Envio cansar de esperar e desistir?",
-        Degrau2PC(cansar_de_esperar),
-        violacao=Violacao.INVARIANTE,
+        cansar_de_esperar,
+        ComQuatroBancos,
         licao="Quem prometeu não pode desistir, por mais que o coordenador demore.",
     ),
 ]
-
-
-def sexto() -> None:
-    """Mostra o degrau 6, que é o código da loja."""
-    degrau = SextoDegrau(Fonte(conduzir, recuperar, confirmar_em_todos), Modelo2PC)
-    degrau.apresentar("conduzir e recuperar, de coordenador.py")
+SEXTO = SextoDegrau(
+    [conduzir, recuperar, confirmar_em_todos],
+    Loja2PC,
+    sem_dano={
+        "with suppress(SemResposta):": "Sem ela, um participante calado derruba o coordenador, e a "
+        "recuperação termina o trabalho. Ela existe para os outros não ficarem travados até lá."
+    },
+)
 
 
 if __name__ == "__main__":
-    apresentar(__doc__, DEGRAUS, sexto)
+    apresentar(__doc__, DEGRAUS, SEXTO.apresentar)

@@ -9,15 +9,12 @@ mesmo pedido toma o lugar do primeiro, em vez de ser recusado.
 
 import caminhos  # noqa: F401
 from comum.banco import transacao
-from degraus import Degrau, apresentar, morre_depois_de
-from modelos_dos_degraus import CodigoDoDegrau, DegrauDaSaga, DegrauSemFilas, DegrauSemProtecoes
+from degraus import Degrau, apresentar
+from lojas_dos_degraus import SemFilas, com_filas, com_tabelas_ingenuas
 from saga.servico import Servico
 from sexto_degrau import SextoDegrau
-from verificador.casos import ULTIMOS_NOTEBOOKS
-from verificador.desfecho import Desfecho
-from verificador.historia import Acao, Historia, Violacao
-from verificador.modelo_saga import Estado, ModeloSaga
-from verificador.mutacao import Fonte
+from simulacao.casos import ULTIMOS_NOTEBOOKS
+from simulacao.loja_saga import LojaSaga
 
 
 def mandar_em_cada_um(criado, pedidos, estoque, pagamentos, envio):
@@ -63,71 +60,45 @@ def sempre_a_mesma_resposta(servico, fila):
     fila.ack(eventos)  # a fila esquece os eventos
 
 
-def ana_fica_sem(historia: Historia[Estado]) -> bool:
-    """Diz se Estoque recusou o segundo pedido, que é o da Ana."""
-    return ("p-2", "estoque.recusado") in [
-        (passo.pedido, passo.objeto) for passo in historia.passos
-    ]
-
-
-def quem_levou(desfecho: Desfecho) -> set[str]:
-    """Devolve os jeitos de dizer quem ficou com os notebooks."""
-    return {"ana"} if desfecho.conta.pacotes else {"ninguém", "ninguem", "nenhuma"}
-
-
 DEGRAUS = [
     Degrau(
         "Pedidos manda em todos e desfaz se Envio recusar",
-        DegrauSemFilas(mandar_em_cada_um),
-        violacao=Violacao.ESPERA,
+        mandar_em_cada_um,
+        SemFilas,
         licao="Ter quem mande não é o erro. O erro é ninguém anotar o que falta.",
-        preferir=morre_depois_de(Acao.OBEDECE),
+        exemplo="reservar",
     ),
     Degrau(
         "cada serviço faz isto, e a fila lembra o que falta",
-        DegrauSemProtecoes(ack_e_trabalho),
-        violacao=Violacao.ESPERA,
+        ack_e_trabalho,
+        com_tabelas_ingenuas,
         licao="Depois do ack, a fila esquece o evento. Então o ack deve vir no fim.",
     ),
     Degrau(
         "o ack vem no fim",
-        DegrauSemProtecoes(trabalho_e_ack),
-        violacao=Violacao.INVARIANTE,
+        trabalho_e_ack,
+        com_tabelas_ingenuas,
         licao="Sem ack, a fila entrega de novo. O serviço precisa saber o que já fez.",
-        preferir=morre_depois_de(Acao.AGE),
     ),
     Degrau(
         "o serviço anota o que fez e não faz de novo",
-        DegrauSemProtecoes(uma_vez_so),
-        violacao=Violacao.ESPERA,
+        uma_vez_so,
+        com_tabelas_ingenuas,
         licao="Quem morreu antes de publicar ficou devendo a resposta.",
     ),
     Degrau(
         "o evento repetido tem a mesma resposta",
-        DegrauDaSaga(sempre_a_mesma_resposta),
-        violacao=None,
+        sempre_a_mesma_resposta,
+        com_filas,
         licao="Sagas não têm isolamento. Uma reserva, depois desfeita, barrou Ana.",
-        pergunta="Há 2 notebooks. Carla, sem saldo, pede os dois. Logo depois, Ana, com\n"
-        "saldo, também. No pior caso, quem leva: Ana, Carla ou ninguém?",
-        gabarito=quem_levou,
-        se_nenhuma="Pode morrer em qualquer linha: as contas sempre fecham.",
-        preferir=ana_fica_sem,
-        exemplo=ModeloSaga(
-            CodigoDoDegrau(sempre_a_mesma_resposta), ULTIMOS_NOTEBOOKS, max_falhas=0
-        ),
+        da_errado=False,
+        caso=ULTIMOS_NOTEBOOKS,
+        pergunta="Há 2 notebooks. Carla, sem saldo, pede os dois. Logo depois, Ana, com saldo, "
+        "também. Quem leva: Ana, Carla ou ninguém?",
     ),
 ]
-
-
-def sexto() -> None:
-    """Mostra o degrau 6, que é o código da loja."""
-    degrau = SextoDegrau(Fonte(Servico.processar_lote, Servico.responder), ModeloSaga)
-    degrau.apresentar(
-        "processar_lote e responder, de servico.py",
-        nota="Esta é a loja de verdade. As tabelas recusam o mesmo registro duas vezes, e\n"
-        "Pedidos, quando é reiniciado, publica de novo os pedidos que esperam.",
-    )
+SEXTO = SextoDegrau([Servico.processar_lote, Servico.responder], LojaSaga, sem_dano={})
 
 
 if __name__ == "__main__":
-    apresentar(__doc__, DEGRAUS, sexto)
+    apresentar(__doc__, DEGRAUS, SEXTO.apresentar)

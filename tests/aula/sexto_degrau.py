@@ -1,116 +1,117 @@
-"""O degrau 6 na tela: a turma tira uma linha do código de verdade e vê o que a loja sofre."""
+"""O degrau 6 na tela: a turma tira uma linha do código de verdade e vê o que a loja sofre.
+
+Tirar uma linha para ver se algum teste percebe chama-se teste de mutação (mutation testing).
+"""
 
 import ast
-import re
-from collections.abc import Container, Iterable
+import inspect
+import sys
+import textwrap
+from collections.abc import Callable
+from types import SimpleNamespace
 from typing import Any
 
-from comum.terminal import LARGURA, abreviar, dizer
-from degraus import mostrar_titulo, perguntar
-from verificador import narracao
-from verificador.busca import mais_simples
-from verificador.casos import CANECAS_DA_ANA, SEM_ENTREGA, SEM_ESTOQUE, SEM_SALDO
-from verificador.desfecho import Desfecho, apurar
-from verificador.modelo import Modelo
-from verificador.mutacao import Fonte
-from verificador.vida import Codigo
+from comum.terminal import LARGURA, dizer, perguntar
+from degraus import mostrar_titulo
+from simulacao.casos import CENARIO, DUAS_CANECAS, Caso
+from simulacao.historia import Codigo, Historia, LojaSimulada, contraexemplo
+from simulacao.relato import contar
 
-PEDIDOS = {
-    CANECAS_DA_ANA: "Ana pede 2 canecas.",
-    SEM_ENTREGA: "Carla pede 1 caneca, e Envio não atende o CEP dela.",
-    SEM_SALDO: "Bruno pede 1 teclado e não tem como pagar.",
-    SEM_ESTOQUE: "Ana pede 3 notebooks, e só há 2.",
-}
+CASOS = [DUAS_CANECAS, CENARIO["envio-recusado"]]
+MUTANTE = "<sem uma linha>"  # o nome do arquivo, para que a história só cite linhas da tela
 
 
 class SextoDegrau:
-    """fonte: as funções da loja. modelo: a classe da loja em que elas rodam."""
+    """funcoes: as da loja, de um mesmo arquivo. sem_dano: {linha que pode sair: por que existe}."""
 
-    def __init__(self, fonte: Fonte, modelo: type[Modelo[Any]]):
-        self.fonte = fonte
-        self.modelo = modelo
+    def __init__(
+        self,
+        funcoes: list[Callable[..., object]],
+        loja: Callable[[Codigo, Caso], LojaSimulada],
+        sem_dano: dict[str, str],
+    ):
+        self.nomes = [funcao.__name__ for funcao in funcoes]
+        self.modulo = sys.modules[funcoes[0].__module__]
+        self.fonte = inspect.getsource(self.modulo)
+        self.loja = loja
+        self.sem_dano = sem_dano
 
-    def apresentar(self, titulo: str, nota: str = "") -> None:
+    def apresentar(self) -> None:
         """Pergunta que linha sai e mostra a loja sem ela, até um Enter sozinho."""
-        mostrar_titulo(6, titulo)
-        if nota:
-            dizer(nota)
-        resposta = ""
-        achado = self.procurar(Codigo(*self.fonte.funcoes))
-        if achado:
-            dizer("Antes de tirar qualquer linha, o código que está no arquivo já dá errado:")
-            self._contar(achado[1])
-            resposta = perguntar("(Enter) ")
-        while resposta := resposta or self._perguntar_linha():
-            resposta = self._experimentar(resposta)
+        mostrar_titulo(6, "o código de verdade")
+        while True:
+            self.mostrar_funcoes()
+            resposta = perguntar("Que linha você tira? (Para sair, só Enter.) ").strip()
+            if not resposta:
+                return
+            if resposta in map(str, self.removiveis()):
+                self.experimentar(int(resposta))
+            else:
+                perguntar("Digite um dos números da lista. (Enter) ")
 
-    def procurar(self, codigo: Codigo) -> tuple[str, Desfecho] | None:
-        """Devolve o pedido, por extenso, e o contraexemplo com menos falhas, ou None se não há.
-
-        No empate, prefere um que não acaba num erro do Python.
-        """
-        achados = []
-        for caso, pedido in PEDIDOS.items():
-            modelo = self.modelo(codigo, [caso])
-            achados += [(pedido, apurar(modelo, historia)) for historia in mais_simples(modelo)]
-
-        def custo(achado: tuple[str, Desfecho]) -> tuple[tuple[int, int], bool]:
-            _, desfecho = achado
-            return desfecho.historia.gravidade, desfecho.historia.erro is not None
-
-        return min(achados, key=custo, default=None)
-
-    def _perguntar_linha(self) -> str:
-        self._mostrar_linhas(self.fonte.linhas)
-        return perguntar(
-            "Que linha você tira? (Dois números trocam a ordem. Para sair, só Enter.) "
-        )
-
-    def _experimentar(self, resposta: str) -> str:
-        """Faz a mutação que foi digitada, ouve a aposta e conta. Devolve o que vier depois."""
-        numeros = sorted({int(numero) for numero in re.findall(r"\d+", resposta)})
-        da_lista = all(numero in self.fonte.comandos for numero in numeros)
-        if da_lista and len(numeros) == 1:
-            mutante = self.fonte.sem(numeros[0])
-            self._mostrar_o_que_sai(numeros[0])
-        elif da_lista and len(numeros) == 2 and self.fonte.no_mesmo_bloco(*numeros):
-            mutante = self.fonte.reordenada(*numeros)
-            dizer(f"A linha {numeros[1]} passa para cima da {numeros[0]}.")
+    def experimentar(self, numero: int) -> None:
+        """Ouve a aposta e conta a história que dá errado sem esta linha."""
+        linha = self.fonte.splitlines()[numero - 1].strip()
+        dizer(f"{numero:4} - {linha}", "vermelho")
+        perguntar("Preveja: o que a loja sofre sem essa linha? ")
+        historia = self.procurar(numero)
+        if historia:
+            dizer(contar(historia))
         else:
-            return perguntar("Digite um número da lista, ou dois do mesmo bloco: ")
+            dizer("Nada dá errado, seja qual for a falha.", "verde")
+            dizer(textwrap.fill(self.sem_dano.get(linha, "Por que ela existe?"), LARGURA))
+        perguntar("(Enter) ")
 
-        pedido, desfecho = self.procurar(mutante) or (PEDIDOS[CANECAS_DA_ANA], None)
-        dizer(f"Preveja: {pedido}")
-        perguntar("Alguém pode morrer, e a energia pode cair. O que acontece? ")
-        if desfecho:
-            self._contar(desfecho)
-        else:
-            dizer("Nada dá errado, morra quem morrer.", "verde")
-        return perguntar("(Enter ou outro número) ")
+    def procurar(self, numero: int) -> Historia | None:
+        """Devolve a história com menos falhas que dá errado sem esta linha, se houver."""
+        definicoes = [TirarLinha(numero).visit(definicao) for definicao in self.definicoes()]
+        arvore = ast.fix_missing_locations(ast.Module(definicoes, type_ignores=[]))
+        variaveis = dict(vars(self.modulo))  # uma cópia, em que as funções são trocadas
+        exec(compile(arvore, MUTANTE, "exec"), variaveis)
+        funcoes = SimpleNamespace(**variaveis)
+        lojas = [self.loja(Codigo(MUTANTE, lambda: funcoes), caso) for caso in CASOS]
+        return contraexemplo(lojas, max_falhas=1)
 
-    def _contar(self, desfecho: Desfecho) -> None:
-        for numero in desfecho.historia.linhas_citadas:
-            dizer(abreviar(f"A linha {numero} é: {self.fonte.linhas[numero].strip()}", LARGURA))
-        narracao.mostrar(desfecho)
+    def definicoes(self) -> list[ast.FunctionDef]:
+        """Devolve a árvore sintática de cada função, sem a docstring."""
+        todas = [no for no in ast.walk(ast.parse(self.fonte)) if isinstance(no, ast.FunctionDef)]
+        nossas = [definicao for definicao in todas if definicao.name in self.nomes]
+        for definicao in nossas:
+            del definicao.body[0]
+        return nossas
 
-    def _mostrar_o_que_sai(self, linha: int) -> None:
-        """Mostra as linhas que saem, as vizinhas e o que isso quer dizer para o Python."""
-        saem = self.fonte.linhas_que_saem(linha)
-        todas = list(self.fonte.linhas)
-        trecho = todas[todas.index(saem[0]) - 1 : todas.index(saem[-1]) + 2]
-        self._mostrar_linhas(trecho, saem)
-        comando = self.fonte.comandos[linha]
-        ultimos = [definicao.body[-1] for definicao in self.fonte.definicoes]
-        if isinstance(comando, ast.Assign):
-            dizer(f"Sem ela, {ast.unparse(comando.targets[0])} é None aqui.")
-        elif isinstance(comando, ast.With):
-            dizer("Sem ela, cada comando SQL é gravado sozinho.")
-        elif isinstance(comando, ast.Return) and comando in ultimos:
-            dizer("Sem ela, a função devolve None.")
+    def removiveis(self) -> list[int]:
+        """Devolve os números das linhas que podem sair."""
+        nos = [no for definicao in self.definicoes() for no in ast.walk(definicao)]
+        return [no.lineno for no in nos if isinstance(no, TirarLinha.TIPOS)]
 
-    def _mostrar_linhas(self, numeros: Iterable[int], saem: Container[int] = ()) -> None:
-        """Só as linhas que podem sair aparecem com o número."""
-        for numero in numeros:
-            rotulo = numero if numero in self.fonte.comandos else ""
-            sinal, cor = ("-", "vermelho") if numero in saem else (" ", "")
-            dizer(f"{rotulo:>4} {sinal} {self.fonte.linhas[numero]}", cor)
+    def mostrar_funcoes(self) -> None:
+        """Mostra as funções sem os comentários e os tipos, que entregariam a resposta."""
+        removiveis = self.removiveis()
+        for definicao in self.definicoes():
+            parametros = ", ".join(parametro.arg for parametro in definicao.args.args)
+            dizer(f"       def {definicao.name}({parametros}):")
+            corpo = self.fonte.splitlines()[: definicao.end_lineno]
+            for numero, linha in enumerate(corpo, 1):
+                if numero >= definicao.body[0].lineno and linha.strip()[:1] not in ("", "#"):
+                    rotulo = numero if numero in removiveis else ""
+                    dizer(f"{rotulo:>4}   {linha[definicao.col_offset :]}")
+
+
+class TirarLinha(ast.NodeTransformer):
+    """Tira um comando. De um `with`, fica o bloco, e uma variável fica com None."""
+
+    TIPOS = (ast.Expr, ast.Assign, ast.Return, ast.With)
+
+    def __init__(self, numero: int):
+        self.numero = numero
+
+    def visit(self, no: ast.AST) -> Any:
+        """Devolve o que fica no lugar deste nó da árvore."""
+        if not isinstance(no, self.TIPOS) or no.lineno != self.numero:
+            return self.generic_visit(no)
+        if isinstance(no, ast.With):
+            return no.body
+        if isinstance(no, ast.Assign):
+            return ast.copy_location(ast.Assign(no.targets, ast.Constant(None)), no)
+        return ast.copy_location(ast.Pass(), no)

@@ -1,6 +1,6 @@
-"""A minha 2PC (Two-Phase Commit). Copie este arquivo, escreva as duas funções e verifique:
+"""O meu 2PC (Two-Phase Commit). Escreva as duas funções deste arquivo e confira:
 
-    python tests/aula/verificar.py minha.py
+    python -m pytest tests/exercicios/test_minha_2pc.py
 
 Um pedido precisa ser confirmado nos quatro participantes ou em nenhum, e ninguém pode ficar
 travado. O programa pode morrer em qualquer linha. Ao morrer, as variáveis somem, e só ficam o log e
@@ -29,9 +29,9 @@ O `log` é um texto que resiste a qualquer falha:
     log.forcar(linha)  Grava um texto qualquer, se você preferir um formato seu.
     log.linhas()       A lista de tudo o que já foi gravado.
 
-A regra: um arquivo só. Ele pode importar a biblioteca padrão, ter variáveis, classes e tabelas
-suas, usar `print` (que aparece no contraexemplo), `logging` e `sleep`. Não pode ter módulos seus,
-threads nem arquivos, nem alterar os objetos do Python ou os nossos.
+O seu arquivo pode importar a biblioteca padrão, ter variáveis e classes e usar `print`, `logging` e
+`time.sleep`, que aqui não espera nada. Ele não pode ter threads, arquivos nem um `except:` sem o
+nome da exceção, que seguraria até um `kill -9`.
 """
 
 from duas_fases.participante import Recusa, SemResposta
@@ -49,6 +49,6 @@ def conduzir(pedido, participantes, log):
 def recuperar(participantes, log):
     """Resolve todos os pedidos que uma falha deixou em dúvida. Pode haver nenhum, um ou vários.
 
-    A loja chama esta função quando o programa começa, antes do primeiro pedido. (Com
-    --sem-recuperar, a chamada fica para a execução seguinte.) O programa pode morrer aqui também.
+    A loja chama esta função quando o programa começa, antes do primeiro pedido, e roda o programa
+    de novo depois de cada falha. O programa pode morrer aqui também.
     """

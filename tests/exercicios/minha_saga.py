@@ -1,6 +1,6 @@
-"""A minha saga. Copie este arquivo, escreva as duas funções e verifique:
+"""A minha saga. Escreva as duas funções deste arquivo e confira:
 
-    python tests/aula/verificar.py minha.py
+    python -m pytest tests/exercicios/test_minha_saga.py
 
 Os quatro serviços usam as suas funções, cada um no seu processo. Todo pedido precisa terminar, sem
 que nada seja feito duas vezes e sem que nenhum evento fique na fila. Um serviço pode morrer em
@@ -11,7 +11,9 @@ pedido.criado de cada pedido pendente, e a saga precisa andar de novo a partir d
     fila.receber()          A lista dos eventos que chegaram (um lote), ou [] se não há mais nenhum.
                             Enquanto o serviço vive, a fila não repete uma entrega. Mas um evento
                             publicado duas vezes chega duas vezes, talvez no mesmo lote.
-    fila.publicar(eventos)  Manda cada evento da lista a quem o ouve. Não tem volta.
+    fila.publicar(eventos)  Manda cada evento da lista a quem o ouve. Não tem volta. Se o RabbitMQ
+                            recusa, levanta uma exceção. Deixe-a passar, porque a loja reconecta e
+                            entrega de novo o que estava sem ack.
     fila.ack(eventos)       A fila esquece o último evento da lista e todos os que entregou antes
                             dele. Esse evento precisa ter vindo de `receber` e ainda estar sem ack.
 
@@ -34,9 +36,9 @@ pedido.criado de cada pedido pendente, e a saga precisa andar de novo a partir d
 Para montar um evento, use Evento(id, corpo) ou novo_evento(tipo, pedido). Em Pedidos, a loja já usa
 o id de cada pedido como chave de `anotar`.
 
-A regra: um arquivo só. Ele pode importar a biblioteca padrão, ter variáveis, classes e tabelas
-suas, usar `print` (que aparece no contraexemplo), `logging` e `sleep`. Não pode ter módulos seus,
-threads nem arquivos, nem alterar os objetos do Python ou os nossos.
+O seu arquivo pode importar a biblioteca padrão, ter variáveis e classes e usar `print`, `logging` e
+`time.sleep`, que aqui não espera nada. Ele não pode ter threads, arquivos nem um `except:` sem o
+nome da exceção, que seguraria até um `kill -9`.
 """
 
 from comum.banco import transacao

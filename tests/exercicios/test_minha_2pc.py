@@ -1,0 +1,13 @@
+"""Confere minha_2pc.py. Se o teste falha, a mensagem é uma história em que ele dá errado."""
+
+from pathlib import Path
+
+import pytest
+
+from simulacao.aluno import corrigir
+from simulacao.loja_2pc import Loja2PC
+
+
+def test_minha_2pc_resiste_a_duas_falhas():
+    if erro := corrigir(Path(__file__).with_name("minha_2pc.py"), Loja2PC, "conduzir"):
+        pytest.fail(erro, pytrace=False)

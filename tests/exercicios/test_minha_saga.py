@@ -1,0 +1,13 @@
+"""Confere minha_saga.py. Se o teste falha, a mensagem é uma história em que ele dá errado."""
+
+from pathlib import Path
+
+import pytest
+
+from simulacao.aluno import corrigir
+from simulacao.loja_saga import LojaSaga
+
+
+def test_minha_saga_resiste_a_duas_falhas():
+    if erro := corrigir(Path(__file__).with_name("minha_saga.py"), LojaSaga, "processar_lote"):
+        pytest.fail(erro, pytrace=False)
