@@ -15,7 +15,8 @@ from simulacao.casos import CENARIO, UM_VAI_E_OUTRO_VOLTA, Caso
 from simulacao.historia import Codigo, LojaSimulada, contraexemplo
 from simulacao.relato import contar
 
-CASOS = [*CENARIO.values(), UM_VAI_E_OUTRO_VOLTA]
+CASOS = [CENARIO[nome] for nome in CENARIO if nome != "envio-recusado"]
+CASOS.append(UM_VAI_E_OUTRO_VOLTA)  # é aqui que Envio recusa
 VARIAVEIS_MORREM = "Lembre que as variáveis morrem com o programa. Só fica o que foi gravado."
 
 

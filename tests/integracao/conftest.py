@@ -1,0 +1,43 @@
+"""As fixtures dos testes que rodam programas. O RabbitMQ só é ligado se um deles pede."""
+
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from programas import RABBITMQ, Maquina
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    """Pula os testes que este sistema não tem como rodar."""
+    if item.get_closest_marker("so_linux") and sys.platform != "linux":
+        pytest.skip("só no Linux")
+
+
+@pytest.fixture
+def maquina(tmp_path: Path) -> Iterator[Maquina]:
+    """Uma máquina com uma pasta de dados vazia."""
+    maquina = Maquina(tmp_path)
+    yield maquina
+    maquina.desligar()
+    for programa in maquina.programas:
+        print(programa.tela)  # o pytest só mostra isto se o teste falhou
+
+
+@pytest.fixture(scope="session")
+def rabbitmq(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    """Um RabbitMQ para todos os testes: o que responde em RABBITMQ_URL, ou um ligado agora."""
+    servidor = Maquina(tmp_path_factory.mktemp("rabbitmq"))
+    servidor.iniciar(RABBITMQ, ate="pronto|usando o que responde")
+    yield
+    servidor.desligar()
+
+
+@pytest.fixture
+def isolada(maquina: Maquina) -> Maquina:
+    """Uma máquina com um endereço livre, em que o teste pode ligar e matar um RabbitMQ só dele."""
+    from mensageria.broker_privado import porta_livre  # os testes de unidade rodam sem o pika
+
+    maquina.ambiente["RABBITMQ_URL"] = f"amqp://turma:segredo@localhost:{porta_livre()}/"
+    return maquina

@@ -1,0 +1,101 @@
+"""Os degraus, o cartão, os exercícios e o benchmark, como um aluno os roda."""
+
+import re
+import sys
+
+import pytest
+
+import degraus_2pc
+import degraus_saga
+from programas import LANCADOR, MONOLITO, cabe_na_tela
+from simulacao.relato import contar
+
+EXERCICIOS = ["desistencia", "fidelidade", "orquestrador", "minha_2pc", "minha_saga"]
+
+
+def python(maquina, *argumentos, status=0, entrada=""):
+    return maquina.terminar(maquina.executar(sys.executable, *argumentos), status, entrada)
+
+
+@pytest.mark.parametrize(
+    "protocolo, degrau, achado",
+    [
+        ("2pc", 1, "sempre fecham"),
+        ("2pc", 2, "Carla pagou R$ 25,00, e nenhum pacote"),
+        ("2pc", 3, "ninguém pagou, e um pacote"),
+        ("2pc", 4, "o log tem CONFIRMAR"),
+        ("2pc", 5, "Ana pagou R$ 50,00, e nenhum pacote"),
+        ("saga", 1, "pendente para sempre"),
+        ("saga", 2, "pendente para sempre"),
+        ("saga", 3, "baixou 4 canecas"),
+        ("saga", 4, "pendente para sempre"),
+        ("saga", 5, "p-2 fica cancelado: estoque insuficiente"),
+    ],
+)
+def test_cada_degrau_acha_a_sua_historia_sem_o_pika(maquina, protocolo, degrau, achado):
+    maquina.rodar_antes("import sys; sys.modules['pika'] = None")
+    tela = python(maquina, f"tests/aula/degraus_{protocolo}.py", str(degrau))
+    antes, depois = re.split("^(?=pedido )", tela, flags=re.M)
+    assert achado in depois and "A função mudou" not in depois
+    assert cabe_na_tela(antes) and cabe_na_tela(depois)
+
+
+@pytest.mark.parametrize("sexto", [degraus_2pc.SEXTO, degraus_saga.SEXTO], ids=["2pc", "saga"])
+def test_no_sexto_degrau_toda_linha_faz_falta_ou_tem_uma_explicacao(sexto):
+    for numero in sexto.removiveis():
+        historia = sexto.procurar(numero)
+        linha = sexto.fonte.splitlines()[numero - 1].strip()
+        assert bool(historia) != (linha in sexto.sem_dano), linha
+        assert not historia or cabe_na_tela(contar(historia))
+
+
+def test_o_sexto_degrau_tira_a_linha_que_se_digita(maquina):
+    programa = maquina.executar(sys.executable, "tests/aula/degraus_2pc.py", "6")
+    programa.esperar_linha("Que linha")
+    assert cabe_na_tela(programa.tela)
+    numero = programa.linhas_com("log.decidir")[0].split()[0]
+    assert "atomicidade FALHA" in maquina.terminar(programa, entrada=f"{numero}\n")
+
+
+def test_o_cartao_so_cobra_uma_vez_com_a_chave(maquina):
+    pagou = re.findall(r"pagou .*: (R\$ [\d,]+)", python(maquina, "tests/aula/cartao.py"))
+    assert pagou == ["R$ 200,00", "R$ 100,00"]
+
+
+def aplicar_gabarito(maquina, exercicio):
+    maquina.copiar_projeto()
+    maquina.terminar(maquina.executar("git", "apply", f".gabarito/{exercicio}.patch"))
+
+
+@pytest.mark.longo
+@pytest.mark.parametrize("exercicio", EXERCICIOS)
+def test_um_exercicio_falha_como_vem_e_passa_com_o_gabarito(maquina, exercicio):
+    conferir = ["-m", "pytest", f"tests/exercicios/test_{exercicio}.py"]
+    maquina.copiar_projeto()
+    python(maquina, *conferir, status=1)
+    aplicar_gabarito(maquina, exercicio)
+    python(maquina, *conferir)
+
+
+@pytest.mark.longo
+@pytest.mark.parametrize("exercicio", ["fidelidade", "orquestrador"])
+def test_um_quinto_servico_entra_na_loja_e_na_pagina(maquina, rabbitmq, exercicio):
+    aplicar_gabarito(maquina, exercicio)
+    maquina.rodar(f"{MONOLITO} --cenario todos")
+    assert exercicio.capitalize() in maquina.rodar(f"{LANCADOR} --cenario todos --ate-concluir")
+    assert maquina.rodar(f"{LANCADOR} --estado") == maquina.rodar(f"{MONOLITO} --estado")
+    python(maquina, "tests/pagina/gerar.py")
+    pagina = (maquina.projeto / "tests/pagina/lado-a-lado.html").read_text("utf-8")
+    assert f'"de":"{exercicio}"' in pagina
+
+
+@pytest.mark.longo
+def test_o_benchmark_mede_as_duas_lojas(maquina, rabbitmq):
+    tela = python(maquina, "tests/desempenho.py", "--pedidos", "200")
+    assert re.findall(r"^(\w+) +\d+ pedidos por segundo", tela, re.M) == ["2PC", "saga"]
+
+
+@pytest.mark.longo
+def test_o_benchmark_nao_mede_uma_loja_errada(maquina):
+    maquina.editar("monolito/pagamentos.py", "saldo - :total", "saldo - 1")
+    assert "segundo" not in python(maquina, "tests/desempenho.py", "--pedidos", "20", status=1)

@@ -1,0 +1,136 @@
+"""As garantias da Fila, e um RabbitMQ que falta, recusa, morre ou dorme."""
+
+import os
+import re
+import signal
+import socket
+from contextlib import ExitStack
+
+import pytest
+
+from mensageria.conexao import URL_PADRAO, SemConexao, conectar, ler_enderecos
+from mensageria.fila import Fila
+from programas import ENVIAR, LANCADOR, RABBITMQ, esperar, sucessos
+from saga.coreografia import SERVICOS, novo_evento
+
+NINGUEM = "amqp://127.0.0.1:1/"
+COMPRA = {"cliente": "ana", "itens": [{"produto": "livro", "quantidade": 1}], "cep": "01310100"}
+
+
+def criados(*ids):
+    return [novo_evento("pedido.criado", COMPRA | {"id": id}, total=1, motivo=None) for id in ids]
+
+
+@pytest.fixture
+def fila_de(rabbitmq):
+    """fila_de(serviço) devolve a Fila dele, numa conexão nova."""
+    nome = f"teste-{os.urandom(3).hex()}"
+    with ExitStack() as conexoes:
+        yield lambda quem: Fila(conexoes.enter_context(conectar(ler_enderecos())[0]), nome, quem)
+
+
+def test_quem_morre_recebe_de_novo_so_o_que_estava_sem_ack(fila_de):
+    estoque = fila_de("estoque")
+    estoque.publicar(criados("a", "b", "c", "d"))
+    esperar(lambda: len(estoque.entregues) == 4, "quatro entregas")
+    estoque.ack(estoque.receber()[:2])
+    estoque.canal.close()
+    estoque = fila_de("estoque")
+    esperar(lambda: len(estoque.entregues) >= 2, "duas entregas")
+    assert [evento.id_do_pedido for evento in estoque.receber()] == ["c", "d"]
+
+
+def test_um_evento_e_persistente_e_leva_as_propriedades(fila_de):
+    pedidos = fila_de("pedidos")
+    pedidos.publicar(criados("a"))
+    _, recebidas, _ = pedidos.canal.basic_get(f"{pedidos.exchange}.estoque")
+    assert (recebidas.message_id, recebidas.type) == ("a:pedido.criado", "pedido.criado")
+    assert (recebidas.correlation_id, recebidas.app_id) == ("a", "pedidos")
+    assert (recebidas.delivery_mode, recebidas.content_type) == (2, "application/json")
+
+
+def test_as_filas_sao_quorum_expiram_e_nao_desistem_de_um_evento(fila_de):
+    pedidos = fila_de("pedidos")
+    opcoes = {"x-queue-type": "quorum", "x-expires": 604_800_000, "x-delivery-limit": 100_000}
+    # O RabbitMQ recusa quem declara de novo uma fila com outras opções.
+    assert pedidos.canal.queue_declare(f"{pedidos.nome}.mortas", durable=True, arguments=opcoes)
+
+
+def test_um_evento_sem_fila_de_destino_nao_conta_como_publicado(fila_de):
+    pedidos = fila_de("pedidos")
+    pedidos.publicar(criados("a"))  # o recibo deste não serve para o próximo
+    pedidos.canal.queue_delete(f"{pedidos.exchange}.estoque")
+    with pytest.raises(SemConexao, match="foi apagada"):
+        pedidos.publicar(criados("b"))
+
+
+def test_um_evento_que_a_fila_recusa_nao_conta_como_publicado(fila_de):
+    pedidos = fila_de("pedidos")
+    sempre_cheia = {"x-max-length": 0, "x-overflow": "reject-publish"}
+    cheia = pedidos.canal.queue_declare("", exclusive=True, arguments=sempre_cheia).method.queue
+    pedidos.canal.queue_bind(cheia, pedidos.exchange, "pedido.criado")
+    with pytest.raises(SemConexao, match="não aceitou"):
+        pedidos.publicar(criados("a"))
+
+
+def test_um_servico_que_o_rabbitmq_esqueceu_percebe(fila_de):
+    estoque = fila_de("estoque")
+    estoque.canal.basic_cancel("estoque")
+    with pytest.raises(SemConexao, match="esqueceu"):
+        esperar(estoque.esperar, "o erro")
+
+
+def test_num_cluster_basta_um_endereco_responder(rabbitmq, maquina):
+    url = os.environ.get("RABBITMQ_URL", URL_PADRAO)
+    maquina.ambiente["RABBITMQ_URL"] = f"{NINGUEM},{url}"
+    maquina.iniciar_servico("envio").esperar_linha("ouvindo a fila")
+
+
+def test_sem_rabbitmq_o_servico_espera_e_diz_por_que(maquina):
+    maquina.ambiente["RABBITMQ_URL"] = NINGUEM
+    envio = maquina.iniciar_servico("envio")
+    envio.esperar_linha("esperando o RabbitMQ: 127.0.0.1:1: ninguém responde")
+    assert envio.poll() is None
+
+
+# --- o RabbitMQ que rabbitmq.py liga ---
+
+
+@pytest.mark.so_linux
+@pytest.mark.longo
+def test_o_no_guarda_a_senha_fecha_a_pagina_e_morre_com_quem_o_ligou(isolada):
+    rabbitmq = isolada.iniciar(RABBITMQ, ate="pronto")
+    assert not isolada.processos("segredo") and "segredo" not in rabbitmq.tela
+    pagina = int(re.search(r"http://localhost:(\d+)", rabbitmq.tela)[1])
+    socket.create_connection(("127.0.0.1", pagina)).close()
+    with pytest.raises(OSError):
+        socket.create_connection(("127.0.0.2", pagina))
+    isolada.ambiente["RABBITMQ_URL"] = isolada.ambiente["RABBITMQ_URL"].replace("segredo", "outra")
+    isolada.iniciar(RABBITMQ, ate="recusou o usuário ou a senha").matar()
+    rabbitmq.matar()
+    esperar(lambda: not isolada.processos(), "o fim do nó")
+
+
+@pytest.mark.so_linux
+@pytest.mark.longo
+def test_o_rabbitmq_morre_com_as_filas_cheias_e_nasce_vazio(isolada):
+    isolada.abastecer(LANCADOR)
+    lancador = isolada.iniciar(f"{LANCADOR} --pedidos 3000 --ate-concluir", ate="pagamento.aprov")
+    os.kill(*isolada.processos("beam.smp"), signal.SIGKILL)
+    assert isolada.terminar(lancador).count("rabbitmq: pronto") == 2
+    assert isolada.vendas() == sucessos(3000)
+
+
+@pytest.mark.so_linux
+@pytest.mark.longo
+def test_os_servicos_esperam_um_rabbitmq_que_dorme(isolada):
+    isolada.iniciar(RABBITMQ, ate="pronto")
+    servicos = isolada.iniciar_servicos(*SERVICOS)
+    (no,) = isolada.processos("beam.smp")
+    os.kill(no, signal.SIGSTOP)
+    isolada.rodar(ENVIAR)
+    for servico in servicos:
+        servico.esperar_linha("esperando o RabbitMQ: a resposta não chegou a tempo")
+    os.kill(no, signal.SIGCONT)
+    isolada.esperar_fim()
+    assert isolada.vendas() == sucessos(1)

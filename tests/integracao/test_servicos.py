@@ -1,0 +1,129 @@
+"""Os serviços, cada um no seu terminal, com um RabbitMQ de verdade."""
+
+import json
+import os
+import re
+import sys
+from itertools import cycle, islice
+
+import pytest
+from pika import BasicProperties
+
+from comum.terminal import MORTO
+from mensageria.conexao import conectar, ler_enderecos
+from programas import ENVIAR, ESTOQUE, LANCADOR, PEDIDOS, esperar, sucessos
+from saga.coreografia import SERVICOS
+
+pytestmark = pytest.mark.usefixtures("rabbitmq")
+
+LIVROS = [{"produto": "livro", "quantidade": 2}]
+PEDIDO = {"id": "p-1", "cliente": "ana", "itens": LIVROS, "cep": "01310-100"}
+CORPO = json.dumps(PEDIDO | {"total": 10000, "motivo": None})
+
+
+@pytest.fixture
+def canal():
+    """Um canal com o RabbitMQ, como o de qualquer outro programa."""
+    conexao, _ = conectar(ler_enderecos())
+    with conexao:
+        yield conexao.channel()
+
+
+def nome_da_loja(servico):
+    servico.esperar_linha("ouvindo a fila")
+    return re.search(r"ouvindo a fila ([\w-]+)\.", servico.tela)[1]
+
+
+def esperar_mensagens(canal, fila, quantas):
+    esperar(
+        lambda: canal.queue_declare(fila, passive=True).method.message_count == quantas,
+        f"{quantas} mensagens em {fila}",
+    )
+
+
+def test_um_evento_espera_na_fila_com_os_quatro_servicos_desligados(maquina, canal):
+    pedidos = maquina.iniciar(PEDIDOS)  # manda o pedido inicial
+    esperar_mensagens(canal, f"{nome_da_loja(pedidos)}.estoque", 1)
+    pedidos.matar()
+    maquina.iniciar_servico("estoque").esperar_linha("estoque.reservado")
+
+
+def test_um_evento_sem_propriedades_serve_e_repetido_so_e_tratado_uma_vez(maquina, canal):
+    estoque = maquina.iniciar_servico("estoque")
+    nome = nome_da_loja(estoque)
+    for _ in range(2):
+        canal.basic_publish(nome, "pedido.criado", CORPO)
+    estoque.esperar_linha(r"estoque.reservado\*")
+    esperar_mensagens(canal, f"{nome}.pagamentos", 2)
+    assert maquina.sql("microsservicos/estoque", "SELECT * FROM reservas") == [("p-1", "livro", 2)]
+
+
+def test_o_que_o_servico_nao_entende_vai_para_as_mortas_e_ele_segue(maquina, canal):
+    estoque = maquina.iniciar_servico("estoque")
+    nome = nome_da_loja(estoque)
+    corpos = [b"\xff", "[" * 9999, "[]", json.dumps(PEDIDO), CORPO.replace("null", '"\\ud800"')]
+    for corpo in corpos:
+        canal.basic_publish(nome, "pedido.criado", corpo)
+    canal.basic_publish(nome, "pedido.criado", CORPO, BasicProperties(type="\033[2J"))
+    canal.basic_publish("", f"{nome}.estoque", CORPO, BasicProperties(type="pedido.criado"))
+    estoque.esperar_linha("estoque.reservado")
+    esperar_mensagens(canal, f"{nome}.estoque.mortas", len(corpos) + 1)
+    assert len(estoque.linhas_com("não entendi")) == len(corpos) + 1
+    assert "\033" not in estoque.tela
+
+
+@pytest.mark.parametrize("mortes", [4, pytest.param(40, marks=pytest.mark.longo)])
+def test_kill_com_a_fila_cheia_nao_perde_nem_repete_nada(maquina, mortes):
+    maquina.abastecer(LANCADOR)
+    servicos = dict(zip(SERVICOS, maquina.iniciar_servicos(*SERVICOS)))
+    for nome in islice(cycle(SERVICOS), mortes):
+        setas = len(servicos[nome].linhas_com("[◄►]"))
+        maquina.rodar(f"{ENVIAR} --pedidos 300")
+        servicos[nome].esperar_linha(
+            "[◄►]", vezes=setas + 1
+        )  # desenha um instante antes de publicar
+        servicos[nome].matar()
+        servicos[nome] = maquina.iniciar_servico(nome)
+    maquina.esperar_fim()
+    assert maquina.vendas() == sucessos(300 * mortes)
+
+
+def test_duas_copias_de_cada_servico_dividem_os_mesmos_bancos(maquina):
+    maquina.abastecer(LANCADOR)
+    maquina.iniciar_servicos(*SERVICOS, *SERVICOS)
+    maquina.rodar(f"{ENVIAR} --pedidos 300")  # os dois Pedidos publicam cada um
+    maquina.esperar_fim()
+    assert maquina.vendas() == sucessos(300)
+
+
+def test_se_as_filas_somem_o_pedido_termina_assim_mesmo(maquina, canal):
+    pedidos, *_ = maquina.iniciar_servicos("pedidos", "estoque", "pagamentos")
+    nome = nome_da_loja(pedidos)
+    maquina.rodar(ENVIAR)
+    esperar_mensagens(canal, f"{nome}.envio", 1)
+    for servico in "envio", "pedidos":
+        canal.queue_delete(f"{nome}.{servico}")
+    maquina.iniciar_servico("envio")
+    maquina.esperar_fim()
+    assert maquina.vendas() == sucessos(1)
+
+
+def test_depois_de_limpar_a_loja_tem_outro_nome(maquina):
+    estoque = maquina.iniciar_servico("estoque")
+    antigo = nome_da_loja(estoque)
+    assert "nada foi apagado" in maquina.recusa(f"{LANCADOR} --limpar")
+    estoque.matar()
+    maquina.rodar(f"{LANCADOR} --limpar")
+    assert nome_da_loja(maquina.iniciar_servico("estoque")) != antigo
+
+
+@pytest.mark.so_linux
+def test_loja_junta_duas_pastas_e_o_comando_impresso_nao_precisa_dela(maquina):
+    maquina.copiar_projeto()
+    maquina.ambiente["LOJA"] = nome = f"turma-{os.urandom(3).hex()}"
+    maquina.iniciar(PEDIDOS)
+    estoque = maquina.executar(sys.executable, ESTOQUE, "--falha", "antes-de-responder")
+    comando = maquina.terminar(estoque, MORTO).partition("Para voltar: ")[2]
+    assert f"dados/lojas/{nome}" in comando
+    maquina.ambiente["LOJA"] = ""
+    maquina.executar("sh", "-c", f"exec {comando}").esperar_linha(r"estoque.reservado\*")

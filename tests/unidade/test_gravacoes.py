@@ -1,0 +1,62 @@
+"""O que vai ao disco: as transações e o log do coordenador."""
+
+import os
+
+import pytest
+
+from comum.banco import Banco, transacao
+from duas_fases.log import Log
+
+
+@pytest.fixture
+def banco(tmp_path):
+    banco = Banco(tmp_path / "teste.db")
+    banco.execute("CREATE TABLE numeros (n)")
+    yield banco
+    banco.close()
+
+
+@pytest.mark.parametrize(
+    "engano", ["banco.commit()", "with banco: pass", "banco.executescript('')"]
+)
+def test_quem_encerra_a_transacao_no_meio_nao_grava_nada(banco, engano):
+    with pytest.raises(RuntimeError, match="tire o commit"), transacao(banco):
+        banco.execute("INSERT INTO numeros VALUES (1)")
+        exec(engano)
+    assert banco.execute("SELECT * FROM numeros").fetchall() == []
+
+
+@pytest.mark.parametrize("forcada, synchronous", [(True, 2), (False, 1)])
+def test_so_uma_transacao_forcada_espera_pelo_disco(banco, forcada, synchronous):
+    with transacao(banco, forcada):
+        assert banco.execute("PRAGMA synchronous").fetchone() == (synchronous,)
+
+
+def test_dentro_de_uma_transacao_outra_copia_do_programa_nao_grava(banco):
+    outra = Banco(banco.arquivo)
+    outra.execute("PRAGMA busy_timeout = 0")
+    with transacao(banco), pytest.raises(Exception, match="locked"):
+        outra.execute("INSERT INTO numeros VALUES (1)")
+    outra.close()
+
+
+def test_o_log_forca_ao_disco_o_que_achou_e_cada_decisao(tmp_path, monkeypatch):
+    log = Log(tmp_path / "log")
+    log.caminho.write_bytes(b"p-1 CONFIRMAR\n")
+    no_disco = []
+    monkeypatch.setattr(os, "fsync", lambda _: no_disco.append(log.linhas()))
+    log.abrir()
+    log.decidir("p-2")
+    assert no_disco == [["p-1 CONFIRMAR"], ["p-1 CONFIRMAR", "p-2 CONFIRMAR"]]
+
+
+@pytest.mark.parametrize(
+    "fim", [b"p-1 CONF", b"p-1 CONFIRMAR", b"\xff\0p-1 CONFIRMAR\n", b"xp-1 CONFIRMAR\n"]
+)
+def test_uma_linha_que_nao_esta_inteira_nao_decide_nem_atrapalha(tmp_path, fim):
+    log = Log(tmp_path / "log")
+    log.caminho.write_bytes(b"p-0 CONFIRMAR\n" + fim)
+    assert not log.decidiu("p-1")
+    log.abrir()
+    log.decidir("p-2")
+    assert [log.decidiu(f"p-{numero}") for numero in range(3)] == [True, False, True]

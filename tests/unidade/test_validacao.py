@@ -1,0 +1,70 @@
+"""O que a loja recusa: um pedido malformado, uma resposta errada e um serviço fora da tabela."""
+
+import pytest
+
+import servico_estoque
+from comum.banco import Banco
+from comum.pedido import conferir_pedido_novo
+from saga.coreografia import novo_evento
+from saga.servico import Servico
+from saga.validacao import conferir_servico
+
+LIVRO = {"produto": "livro", "quantidade": 1}
+COMPRA = {"cliente": "ana", "itens": [LIVRO], "cep": "01310100"}
+PEDIDO = {**COMPRA, "id": "p-1", "total": 5000, "motivo": None}
+
+
+@pytest.mark.parametrize(
+    "campos, citado",
+    [
+        ({"id": "p 1"}, "id"),
+        ({"id": "p" * 65}, "id"),
+        ({"cliente": ""}, "cliente"),
+        ({"cliente": "\033[2J"}, "cliente"),
+        ({"cep": 13101000}, "cep"),
+        ({"cep": "01310-100\n"}, "cep"),
+        ({"itens": []}, "itens"),
+        ({"itens": [LIVRO, LIVRO]}, "itens"),
+        ({"itens": [{**LIVRO, "quantidade": 1001}]}, "quantidade"),
+        ({"itens": [{**LIVRO, "quantidade": True}]}, "quantidade"),
+        ({"itens": [{**LIVRO, "preco": 1}]}, "preco"),
+        ({"total": 1}, "total"),
+    ],
+)
+def test_um_pedido_malformado_e_recusado_com_o_nome_do_campo(campos, citado):
+    with pytest.raises(ValueError, match=citado):
+        conferir_pedido_novo(COMPRA | campos)
+
+
+def agir(funcao, tipo="pedido.criado"):
+    estoque = Servico("estoque", {tipo: lambda banco, pedido: funcao(pedido)}, Banco())
+    return estoque.agir(novo_evento(tipo, PEDIDO))
+
+
+@pytest.mark.parametrize(
+    "funcao, conselho",
+    [
+        (lambda pedido: None, "return novo_evento"),
+        (lambda pedido: novo_evento("envio.despachado", pedido), "deste serviço"),
+        (lambda pedido: novo_evento("estoque.reservado", pedido, id="p-2"), "Mantenha o id"),
+        (lambda pedido: novo_evento("estoque.reservado", pedido, total=4500.0), "inteiro"),
+        (lambda pedido: novo_evento("estoque.recusado", pedido, motivo="\ud800"), "motivo"),
+    ],
+)
+def test_uma_resposta_errada_diz_o_que_fazer(funcao, conselho):
+    with pytest.raises(ValueError, match=conselho):
+        agir(funcao)
+
+
+def test_uma_resposta_acima_da_pergunta_andaria_em_circulos():
+    with pytest.raises(ValueError, match="abaixo da pergunta"):
+        agir(lambda pedido: novo_evento("estoque.reservado", pedido), tipo="pagamento.recusado")
+
+
+@pytest.mark.parametrize(
+    "ouve, citado",
+    [(["pedido.criado"], "pagamento.recusado"), ([*servico_estoque.OUVE, "outro"], "outro")],
+)
+def test_um_ouve_que_discorda_da_tabela_e_recusado(ouve, citado):
+    with pytest.raises(ValueError, match=citado):
+        conferir_servico("estoque", ouve)

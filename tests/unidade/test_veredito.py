@@ -1,0 +1,59 @@
+"""O veredito acha cada erro nos bancos, e diz que invariante falhou."""
+
+import pytest
+
+from comum.veredito import julgar, mostrar_pedidos
+from simulacao.busca import Plano
+from simulacao.casos import CENARIO
+from simulacao.loja_2pc import DA_LOJA, Loja2PC
+
+
+@pytest.fixture
+def bancos():
+    """Os bancos depois de Ana comprar 2 livros."""
+    loja = Loja2PC(DA_LOJA, CENARIO["sucesso"])
+    loja.rodar(Plano())
+    return loja.bancos
+
+
+SETE_LIVROS = """UPDATE reservas SET quantidade = 7;
+    UPDATE produtos SET quantidade = 93 WHERE produto = 'livro'"""
+BRUNO_PAGOU = """UPDATE cobrancas SET cliente = 'bruno';
+    UPDATE clientes SET saldo = inicial - 10000 * (cliente = 'bruno')"""
+
+
+@pytest.mark.parametrize(
+    "banco, sql, erro",
+    [
+        ("estoque", "UPDATE produtos SET quantidade = 2", "estoque FALHA"),
+        ("estoque", SETE_LIVROS, "estoque FALHA: p-1 pediu 2 livros e levou 7 livros"),
+        ("pagamentos", "UPDATE clientes SET saldo = inicial", "dinheiro FALHA: ana"),
+        ("pagamentos", BRUNO_PAGOU, "dinheiro FALHA: p-1"),
+        ("pedidos", "UPDATE pedidos SET total = 1", "dinheiro FALHA: p-1"),
+        ("envio", "DELETE FROM envios", "atomicidade FALHA: p-1"),
+        ("envio", "INSERT INTO envios VALUES ('p-9', '', '')", "atomicidade FALHA: p-9"),
+        ("pedidos", "UPDATE pedidos SET estado = 'cancelado'", "atomicidade FALHA: p-1"),
+        ("pedidos", "UPDATE pedidos SET estado = 'pendente'", "término FALHA: p-1"),
+    ],
+)
+def test_cada_erro_e_achado(bancos, banco, sql, erro):
+    bancos[banco].executescript(sql)
+    veredito = julgar(bancos, duvidas={}, podem_esperar=False)
+    assert not veredito.tudo_certo
+    assert erro in veredito.texto
+
+
+@pytest.mark.parametrize("em_duvida, tudo_certo", [("envio", True), ("estoque", False)])
+def test_uma_promessa_so_conta_como_a_parte_de_quem_a_fez(bancos, em_duvida, tudo_certo):
+    bancos["envio"].execute("DELETE FROM envios")
+    assert julgar(bancos, {"p-1": [em_duvida]}, podem_esperar=True).tudo_certo is tudo_certo
+
+
+def test_uma_duvida_falha_o_termino_se_ninguem_podia_esperar(bancos):
+    assert "término FALHA" in julgar(bancos, {"p-1": ["envio"]}, podem_esperar=False).texto
+
+
+def test_a_tela_mostra_o_que_cada_banco_guarda(bancos, capsys):
+    bancos["envio"].execute("DELETE FROM envios")
+    mostrar_pedidos(bancos, ["p-1"])
+    assert "Estoque: 2 livros; Pagamentos: R$ 100,00 de ana; Envio: nada" in capsys.readouterr().out
