@@ -101,7 +101,7 @@ class Lancador:
                 dizer(AJUDA)
             self.iniciar_todos()
             while not self.parar and not (self.opcoes.ate_concluir and self.nada_pendente()):
-                time.sleep(0.1)
+                time.sleep(0.05)
                 self.vigiar_processos()
                 while not self.digitado.empty():
                     self.obedecer(self.digitado.get().lower())

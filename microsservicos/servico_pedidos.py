@@ -108,17 +108,20 @@ def ler_opcoes() -> Namespace:
 def main() -> None:
     """Grava os pedidos da linha de comando e, sem --so-enviar, fica ouvindo a fila."""
     configurar_terminal()
+    opcoes = ler_opcoes()
+    pedidos_novos = [] if opcoes.sem_pedido else ler_pedidos(opcoes)
+    enter = ouvir_entrada(opcoes.passo)
+    if opcoes.so_enviar:
+        registrar(abrir_servico("pedidos", TABELAS, OUVE, opcoes.dados), pedidos_novos)
+        return
+
     from mensageria.conexao import ler_enderecos  # só aqui o serviço precisa do pika
     from mensageria.consumidor import servir
 
-    opcoes = ler_opcoes()
     enderecos = ler_enderecos()
-    pedidos_novos = [] if opcoes.sem_pedido else ler_pedidos(opcoes)
-    enter = ouvir_entrada(opcoes.passo)
     servico = abrir_servico("pedidos", TABELAS, OUVE, opcoes.dados)
     registrar(servico, pedidos_novos)
-    if not opcoes.so_enviar:
-        servir(servico, enderecos, opcoes, enter, abrir_sagas)
+    servir(servico, enderecos, opcoes, enter, abrir_sagas)
 
 
 if __name__ == "__main__":

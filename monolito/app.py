@@ -82,12 +82,12 @@ def atender(pedidos_novos: list[PedidoNovo], pasta: Pasta, opcoes: Namespace) ->
         recuperar_e_mostrar(bancos, participantes, log)
 
     rede.passos = 0
-    rede.desenha_tudo = opcoes.passo or len(pedidos_novos) <= POUCOS
+    rede.so_conta = len(pedidos_novos) > POUCOS and not opcoes.passo
     ids = []
     for id, pedido_novo in dar_ids(bancos["pedidos"], pedidos_novos):
         conduzir(pedidos.criar(id, pedido_novo), participantes, log)
         ids.append(id)
-        if not rede.desenha_tudo:
+        if rede.so_conta:
             mostrar_progresso(len(ids), len(pedidos_novos))
     mostrar_pedidos(bancos, ids)
     return encerrar(bancos, rede, opcoes)

@@ -97,17 +97,21 @@ def ler_pedidos(opcoes: Namespace) -> list[PedidoNovo]:
         pedidos = _ler_arquivo(opcoes.arquivo)
     else:
         cenarios = list(CENARIOS) if opcoes.cenario == "todos" else [opcoes.cenario or "sucesso"]
-        pedidos = [_do_cenario(nome, opcoes) for nome in cenarios] * (opcoes.pedidos or 1)
+        pedidos = [_conferido(_do_cenario(nome, opcoes)) for nome in cenarios]
+        pedidos *= opcoes.pedidos or 1
     if opcoes.id is not None:
         for posicao, pedido in enumerate(pedidos):
             id = opcoes.id if len(pedidos) == 1 else f"{opcoes.id}-{posicao + 1}"
-            pedidos[posicao] = {**pedido, "id": pedido.get("id", id)}
-    try:
-        for pedido in pedidos:
-            conferir_pedido_novo(pedido)
-    except ValueError as erro:
-        sair_com_erro(str(erro))
+            pedidos[posicao] = _conferido({**pedido, "id": pedido.get("id", id)})
     return pedidos
+
+
+def _conferido(pedido: PedidoNovo, onde: str = "pedido malformado") -> PedidoNovo:
+    try:
+        conferir_pedido_novo(pedido)
+    except ValueError as erro:
+        sair_com_erro(f"{onde}: {erro}")
+    return pedido
 
 
 def _do_cenario(nome: str, opcoes: Namespace) -> PedidoNovo:
@@ -135,10 +139,6 @@ def _ler_arquivo(nome: str) -> list[PedidoNovo]:
 
 def _ler_linha(linha: str, onde: str) -> PedidoNovo:
     try:
-        pedido: PedidoNovo = json.loads(linha)
-        conferir_pedido_novo(pedido)
-    except (json.JSONDecodeError, RecursionError):
+        return _conferido(json.loads(linha), onde)
+    except (ValueError, RecursionError):
         sair_com_erro(f"{onde}: escreva um pedido inteiro em cada linha, em JSON")
-    except ValueError as erro:
-        sair_com_erro(f"{onde}: {erro}")
-    return pedido

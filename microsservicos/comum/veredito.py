@@ -13,7 +13,9 @@ import json
 import sqlite3
 import textwrap
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from itertools import groupby
+from operator import itemgetter
 from typing import Any, NamedTuple
 
 from comum.banco import Banco
@@ -46,6 +48,12 @@ PARTES = {  # um serviço novo entra no veredito com uma linha aqui
     "pagamentos": Parte("cobrancas", cobranca),
     "envio": Parte("envios", lambda envio: "um pacote"),
 }
+DEVIDO: dict[
+    str, tuple[str, Callable[[Any], str]]
+] = {  # a invariante, e a parte certa de um pedido
+    "estoque": ("estoque", lambda pedido: _juntar(map(unidades, json.loads(pedido["itens"])))),
+    "pagamentos": ("dinheiro", cobranca),
+}
 
 # Cada consulta acha as contas que não fecham: o nome, o que saiu dela e o que os pedidos têm.
 ESTOQUE_ERRADO = """
@@ -73,7 +81,10 @@ def julgar(bancos: Bancos, duvidas: Duvidas, podem_esperar: bool) -> Veredito:
     """Confere as invariantes. podem_esperar: se um pedido pendente ou em dúvida é aceitável."""
     esperando = [f"{id} continua pendente" for id in pendentes(bancos)]
     esperando += [f"{id} continua em dúvida" for id in duvidas]
-    erros = [*_erros_nas_contas(bancos), *_erros_nos_pedidos(bancos, duvidas)]
+    erros = list(_erros_nas_contas(bancos))
+    for nome in PARTES:
+        if nome in bancos:
+            erros += _erros_na_parte(bancos, nome, duvidas)
     if not podem_esperar:
         erros += [("término", erro) for erro in esperando]
     if erros:
@@ -94,42 +105,47 @@ def _erros_nas_contas(bancos: Bancos) -> Iterator[tuple[str, str]]:
         yield "dinheiro", f"{cliente}: saíram {saiu} centavos, e os pedidos têm {cobrado}"
 
 
-def _erros_nos_pedidos(bancos: Bancos, duvidas: Duvidas) -> Iterator[tuple[str, str]]:
-    for pedido in _linhas(bancos["pedidos"], "SELECT * FROM pedidos"):
+def _erros_na_parte(bancos: Bancos, nome: str, duvidas: Duvidas) -> Iterator[tuple[str, str]]:
+    """Compara cada pedido com o que o banco `nome` guarda dele."""
+    pedidos = _linhas(bancos["pedidos"], "SELECT * FROM pedidos")  # a leitura é deste instante
+    guardado = _guardado(bancos, nome)
+    invariante, devido = DEVIDO.get(nome, ("", None))
+    for pedido in pedidos:
         id, estado = pedido["pedido"], pedido["estado"]
-        partes = partes_de(bancos, id)
-        pediu = sorted(map(unidades, json.loads(pedido["itens"])))
-        if partes["estoque"] not in ([], pediu):
-            yield "estoque", f"{id} pediu {', '.join(pediu)} e levou {', '.join(partes['estoque'])}"
-        if partes["pagamentos"] not in ([], [cobranca(pedido)]):
-            yield "dinheiro", f"{id} cobrou {partes['pagamentos'][0]}, e não {cobranca(pedido)}"
-        for nome, parte in partes.items():
-            prometeu = nome in duvidas.get(id, [])  # então vai cumprir
-            if estado == "concluido" and not parte and not prometeu:
-                yield "atomicidade", f"{id} foi concluído, e {nome.capitalize()} não tem nada"
-            if estado == "cancelado" and parte:
-                yield "atomicidade", f"{id} foi cancelado, e {nome.capitalize()} tem {parte[0]}"
-    for nome in _com_parte(bancos):
-        for (id,) in bancos[nome].execute(f"SELECT DISTINCT pedido FROM {PARTES[nome].tabela}"):
-            if not existe(bancos["pedidos"], id):
-                yield "atomicidade", f"{id} está em {nome.capitalize()}, e não em Pedidos"
+        parte = guardado.pop(id, "")
+        if parte and devido and parte != devido(pedido):
+            yield invariante, f"{id} deveria ter {devido(pedido)}, e tem {parte}"
+        if estado == "concluido" and not parte and nome not in duvidas.get(id, []):
+            yield "atomicidade", f"{id} foi concluído, e {nome.capitalize()} não tem nada"
+        if estado == "cancelado" and parte:
+            yield "atomicidade", f"{id} foi cancelado, e {nome.capitalize()} tem {parte}"
+    for id in guardado:
+        if not existe(bancos["pedidos"], id):  # se existe, chegou depois da leitura
+            yield "atomicidade", f"{id} está em {nome.capitalize()}, e não em Pedidos"
 
 
-def partes_de(bancos: Bancos, id: str) -> dict[str, list[str]]:
-    """Devolve {nome do banco: o que ele guarda deste pedido}, como {"estoque": ["2 livros"]}."""
-    partes = {}
-    for nome in _com_parte(bancos):
-        tabela, por_extenso = PARTES[nome]
-        linhas = _linhas(bancos[nome], f"SELECT * FROM {tabela} WHERE pedido = ?", id)
-        partes[nome] = sorted(map(por_extenso, linhas))
-    return partes
+def partes_de(bancos: Bancos, id: str) -> dict[str, str]:
+    """Devolve {nome do banco: o que ele guarda deste pedido}, como {"estoque": "2 livros"}."""
+    nomes = [nome for nome in PARTES if nome in bancos]
+    return {nome: _guardado(bancos, nome, so_de=id).get(id, "nada") for nome in nomes}
 
 
-def _com_parte(bancos: Bancos) -> list[str]:
-    return [nome for nome in PARTES if nome in bancos]
+def _guardado(bancos: Bancos, nome: str, so_de: str = "") -> dict[str, str]:
+    """Devolve {id: o que o banco `nome` guarda}, de todos os pedidos ou só de um."""
+    tabela, por_extenso = PARTES[nome]
+    consulta = f"SELECT * FROM {tabela} {'WHERE pedido = :id' if so_de else ''} ORDER BY pedido"
+    linhas = _linhas(bancos[nome], consulta, id=so_de)
+    return {
+        id: _juntar(map(por_extenso, do_pedido))
+        for id, do_pedido in groupby(linhas, key=itemgetter("pedido"))
+    }
 
 
-def _linhas(banco: Banco, consulta: str, *valores: str) -> sqlite3.Cursor:
+def _juntar(textos: Iterable[str]) -> str:
+    return ", ".join(sorted(textos))
+
+
+def _linhas(banco: Banco, consulta: str, **valores: str) -> sqlite3.Cursor:
     cursor = banco.cursor()
     cursor.row_factory = sqlite3.Row
     return cursor.execute(consulta, valores)
@@ -157,7 +173,7 @@ def mostrar_pedidos(bancos: Bancos, ids: list[str]) -> None:
     for id in ids:
         dizer(abreviar(f"{abreviar(id, 20)} {situacao(bancos, id)}"), "forte")
         partes = partes_de(bancos, id).items()
-        textos = [f"{nome.capitalize()}: {', '.join(parte) or 'nada'}" for nome, parte in partes]
+        textos = [f"{nome.capitalize()}: {parte}" for nome, parte in partes]
         dizer(textwrap.indent(textwrap.fill("; ".join(textos), LARGURA - 4), "    "))
 
 

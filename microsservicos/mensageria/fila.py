@@ -95,6 +95,7 @@ class Fila:
             dizer(f"{aviso}\n  {abreviar(legivel(str(erro)), 77)}")
             return
         evento = Evento(f"{pedido['id']}:{tipo}", texto, delivery_tag=entrega.delivery_tag)
+        evento.pedido = pedido  # para não ler o JSON outra vez
         self.entregues.append(evento)
         self.chegou_algum.set()
 

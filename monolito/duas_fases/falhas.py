@@ -21,12 +21,14 @@ from duas_fases.participante import Participante, Recusa, SemResposta
 
 
 class Rede(ABC):
-    """Numera os passos e lembra quem caiu. queda: o valor de --falha."""
+    """Numera os passos e lembra quem caiu. queda e cair_em: os valores de --falha e --cair-em."""
 
-    def __init__(self, queda: Queda | None):
+    def __init__(self, queda: Queda | None, cair_em: int | None):
         self.queda = queda
+        self.cair_em = cair_em
         self.fora_do_ar = queda.quem if queda and not queda.quando else ""
         self.passos = 0
+        self.so_conta = False  # com muitos pedidos, só um passo em que alguém cai é acompanhado
 
     @abstractmethod
     def acompanhar(self, passo: Passo) -> None:
@@ -35,7 +37,8 @@ class Rede(ABC):
     def dar_passo(self, id: str, de: str, texto: str, para: str = "", nota: str = "") -> None:
         """Conta mais um passo do pedido `id`."""
         self.passos += 1
-        self.acompanhar(Passo(id, de, texto, para, nota=nota, numero=self.passos))
+        if not self.so_conta or self.passos == self.cair_em:
+            self.acompanhar(Passo(id, de, texto, para, nota=nota, numero=self.passos))
 
     def talvez_derrubar(self, id: str, quem: str, quando: str) -> None:
         """Tira o participante do ar, até o fim do programa, se é ele e é agora que --falha pede."""
@@ -130,23 +133,22 @@ class RedeNoTerminal(Rede):
     """A rede do programa de verdade. opcoes: as de app.py. para_voltar: o comando que recupera."""
 
     def __init__(self, opcoes: Namespace, diagrama: Diagrama, para_voltar: str):
-        super().__init__(opcoes.falha)
-        self.opcoes = opcoes
+        super().__init__(opcoes.falha, opcoes.cair_em)
+        self.espera_enter = opcoes.passo
         self.diagrama = diagrama
         self.para_voltar = para_voltar
-        self.desenha_tudo = True  # com muitos pedidos, só uma queda é desenhada
 
     def acompanhar(self, passo: Passo) -> None:
         """Desenha o passo. Depois morre ou espera um Enter, se as opções pedem."""
+        linha = self.diagrama.desenhar(passo)
         if passo.sinal == QUEDA:
-            dizer(self.diagrama.desenhar(passo), "vermelho")
-        elif passo.numero == self.opcoes.cair_em:
-            dizer(self.diagrama.desenhar(passo))
+            dizer(linha, "vermelho")
+        elif passo.numero == self.cair_em:
+            dizer(linha)
             dizer(f"--cair-em {passo.numero}: o programa morre aqui", "vermelho")
             dizer(f"Para voltar: {self.para_voltar}")
             morrer()
-        elif self.opcoes.passo:
-            if not perguntar(self.diagrama.desenhar(passo)):
-                sair_com_erro("--passo: a entrada acabou, e ninguém pode teclar Enter")
-        elif self.desenha_tudo:
-            dizer(self.diagrama.desenhar(passo))
+        elif not self.espera_enter:
+            dizer(linha)
+        elif not perguntar(linha):
+            sair_com_erro("--passo: a entrada acabou, e ninguém pode teclar Enter")

@@ -42,7 +42,7 @@ class Escolha(NamedTuple):
     id: str  # como aparece no endereço da página
     texto: str
     queda: Queda | None = None
-    cair_em: int = 0
+    cair_em: int | None = None
 
 
 def gerar() -> str:

@@ -26,7 +26,9 @@ class Loja2PC(LojaSimulada):
 
     raias = [COORDENADOR, *PARTICIPANTES]
 
-    def __init__(self, codigo: Codigo, caso: Caso, queda: Queda | None = None, cair_em: int = 0):
+    def __init__(
+        self, codigo: Codigo, caso: Caso, queda: Queda | None = None, cair_em: int | None = None
+    ):
         super().__init__(codigo, caso, ESQUEMAS)
         self.queda = queda
         self.cair_em = cair_em
@@ -43,7 +45,7 @@ class Loja2PC(LojaSimulada):
             self.anotar_veredito(podem_esperar=True)
             quem = rede.fora_do_ar or COORDENADOR
             self.anotar(Passo("", quem, f"{quem.capitalize()} volta", sinal=RETORNO))
-            rede = RedeSimulada(self, queda=None, cair_em=0)
+            rede = RedeSimulada(self, queda=None, cair_em=None)
 
     def _executar_com_falha(self, rede: "RedeSimulada") -> bool:
         """Roda o programa uma vez e diz se houve uma falha, que pede outra recuperação."""
@@ -103,17 +105,16 @@ class Loja2PC(LojaSimulada):
 class RedeSimulada(Rede):
     """Uma rede em que qualquer mensagem pode ficar sem resposta. A seguinte volta a funcionar."""
 
-    def __init__(self, loja: Loja2PC, queda: Queda | None, cair_em: int):
-        super().__init__(queda)
+    def __init__(self, loja: Loja2PC, queda: Queda | None, cair_em: int | None):
+        super().__init__(queda, cair_em)
         self.loja = loja
-        self.cair_em = cair_em
         self.houve_silencio = False
 
     def acompanhar(self, passo: Passo) -> None:
         """Anota o passo. Se o participante escreveu algo, a linha é a da última escrita dele."""
         escritas = self.loja.escritas
         self.loja.anotar(passo, escritas[-1] if escritas else None)
-        if self.cair_em and passo.numero == self.cair_em:
+        if passo.numero == self.cair_em:
             self.loja.morrer(Passo(passo.pedido, COORDENADOR, "Coordenador morre", sinal=QUEDA))
 
     def responde(self, quem: str) -> bool:

@@ -27,7 +27,7 @@ def retratar(loja: LojaSimulada) -> dict[str, Guardado]:
     detalhes = {"estoque": f"restam {quantidade}", "pagamentos": f"resta {reais(saldo)}"}
 
     retrato = {
-        nome: Guardado(", ".join(parte) or "nada", detalhes.get(nome, ""))
+        nome: Guardado(parte, detalhes.get(nome, ""))
         for nome, parte in partes_de(loja.bancos, id).items()
     }
     estado, _, motivo = situacao(loja.bancos, id).partition(": ")

@@ -26,7 +26,7 @@ BRUNO_PAGOU = """UPDATE cobrancas SET cliente = 'bruno';
     "banco, sql, erro",
     [
         ("estoque", "UPDATE produtos SET quantidade = 2", "estoque FALHA"),
-        ("estoque", SETE_LIVROS, "estoque FALHA: p-1 pediu 2 livros e levou 7 livros"),
+        ("estoque", SETE_LIVROS, "estoque FALHA: p-1 deveria ter 2 livros, e tem 7 livros"),
         ("pagamentos", "UPDATE clientes SET saldo = inicial", "dinheiro FALHA: ana"),
         ("pagamentos", BRUNO_PAGOU, "dinheiro FALHA: p-1"),
         ("pedidos", "UPDATE pedidos SET total = 1", "dinheiro FALHA: p-1"),
