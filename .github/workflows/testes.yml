@@ -1,4 +1,4 @@
-# Este arquivo passou pelo actionlint, mas ninguém o viu rodar no GitHub ainda.
+# Ninguém viu este arquivo rodar no GitHub ainda.
 name: testes
 on: [push, pull_request]
 permissions:

@@ -1,0 +1,119 @@
+"""Os arquivos .md: os links levam a algum lugar, os comandos rodam e os desenhos são de verdade."""
+
+import re
+import signal
+import sys
+from urllib.parse import unquote
+
+import pytest
+
+from comum.pasta import RAIZ
+from comum.terminal import MORTO
+from programas import LANCADOR, PRAZO, esperar
+
+COM_COMANDOS = [
+    "README.md",
+    "monolito/README.md",
+    "microsservicos/README.md",
+    "tests/aula/README.md",
+    "tests/exercicios/README.md",
+]
+DOCUMENTOS = [*COM_COMANDOS, ".github/CONTRIBUTING.md", ".gabarito/respostas.md"]
+BLOCO = re.compile(r"^```sh\n(.*?)^```\n(?:```text\n(.*?)^```)?", re.M | re.S)
+INSTALAR = "sh microsservicos/instalar.sh && .venv/bin/"  # .ci/run é quem roda o instalador
+
+
+def ancoras(arquivo):
+    titulos = re.findall(r"^#+ (.*)", arquivo.read_text("utf-8"), re.M)
+    return [re.sub(r"[^\w -]", "", titulo.lower()).replace(" ", "-") for titulo in titulos]
+
+
+@pytest.mark.parametrize("documento", DOCUMENTOS)
+def test_os_links_levam_a_algum_lugar(documento):
+    origem = RAIZ / documento
+    for link in re.findall(r"\]\((?!http)(.*?)\)", origem.read_text("utf-8")):
+        caminho, _, ancora = unquote(link).partition("#")
+        destino = origem.parent / caminho if caminho else origem
+        assert destino.exists(), link
+        assert not ancora or ancora in ancoras(destino), link
+
+
+class Leitor:
+    """Digita os blocos de um documento, na ordem, numa cópia do projeto."""
+
+    def __init__(self, maquina):
+        self.maquina = maquina
+        self.rodando = []  # os programas da saga, que só terminam com um Ctrl-C
+        self.lancador = None
+
+    def digitar_bloco(self, comandos):
+        """Digita cada linha. Antes de iniciar a saga outra vez, encerra a anterior."""
+        if re.search(f"{LANCADOR}|microsservicos/", comandos):
+            self.encerrar_a_saga()
+        for linha in comandos.splitlines():
+            programa, *argumentos = linha.removeprefix(INSTALAR).split()
+            if programa in ("python", "python3"):
+                self.rodar(argumentos, linha)
+            else:
+                self.digitar_no_lancador(linha)
+
+    def rodar(self, argumentos, linha):
+        """Roda um comando até o fim ou, se é um que fica rodando, só o inicia."""
+        programa = self.maquina.executar(sys.executable, *argumentos)
+        if re.search(f"{LANCADOR}|microsservicos/", linha) and not re.search(
+            "limpar|concluir", linha
+        ):
+            self.rodando.append(programa)
+            if LANCADOR in linha:
+                self.lancador = programa
+                parou = "morreu|fora do ar" if "--falha" in linha else "ouvindo a fila"
+                programa.esperar_linha(parou)
+        else:
+            status = MORTO if "--cair-em" in linha else 1 if "pytest" in linha else 0
+            self.maquina.terminar(programa, status, entrada="\n" * 20)
+
+    def digitar_no_lancador(self, palavra):
+        """Digita a palavra e espera o lançador responder."""
+        self.lancador.digitar(palavra, ate=".")
+
+    def procurar(self, esperado):
+        """Espera uma linha aparecer em alguma tela. Sob --passo, vai teclando Enter."""
+        padrao = ".*".join(map(re.escape, esperado.split("…")))
+
+        def apareceu():
+            if self.lancador and "--passo" in self.lancador.args:
+                self.lancador.digitar()
+            return any(programa.linhas_com(f"^{padrao}$") for programa in self.desta_vez)
+
+        esperar(apareceu, esperado)
+
+    def encerrar_a_saga(self):
+        """Tecla Ctrl-C em cada terminal."""
+        for programa in self.rodando:
+            assert programa.poll() is None, programa.tela
+            programa.send_signal(signal.SIGINT)
+            programa.wait(PRAZO)
+        self.rodando, self.lancador = [], None
+
+    def seguir(self, texto):
+        """Digita todos os blocos `sh` e confere o bloco `text` que vem abaixo de cada um."""
+        for comandos, saida in BLOCO.findall(texto):
+            if comandos.endswith("-m pytest\n"):  # são estes mesmos testes
+                continue
+            anteriores = len(self.maquina.programas)
+            self.digitar_bloco(comandos)
+            self.desta_vez = self.maquina.programas[anteriores:] + self.rodando
+            for esperado in saida.splitlines():
+                self.procurar(esperado)
+        self.encerrar_a_saga()
+
+
+@pytest.mark.longo
+@pytest.mark.so_linux
+@pytest.mark.parametrize("documento", COM_COMANDOS)
+def test_os_comandos_rodam_e_mostram_o_que_o_documento_diz(isolada, documento):
+    isolada.copiar_projeto()
+    if documento != "tests/aula/README.md":  # a aula mata o RabbitMQ, então liga o dela
+        isolada.iniciar("microsservicos/rabbitmq.py", ate="pronto")
+    Leitor(isolada).seguir((RAIZ / documento).read_text("utf-8"))
+    assert not [programa.tela for programa in isolada.programas if "Traceback" in programa.tela]
