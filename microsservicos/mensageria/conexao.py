@@ -46,7 +46,7 @@ def _ler_endereco(url: str) -> URLParameters:
     if re.fullmatch(FORMATO_DA_URL, url):
         with suppress(ValueError, TypeError):
             endereco = URLParameters(url)
-            endereco.heartbeat = 30  # segundos
+            endereco.heartbeat = 10  # segundos; uma conexão muda é dada por morta depois de uns 30
             endereco.blocked_connection_timeout = 30  # sem memória, o RabbitMQ segura quem publica
             return endereco
     # O valor da variável e o erro do pika ficam fora da tela, porque podem mostrar a senha.
