@@ -64,10 +64,10 @@ def conferir_antes_de_iniciar(opcoes: Namespace, pasta: Pasta) -> None:
     from mensageria.conexao import ler_enderecos  # só aqui o lançador precisa do pika
 
     ler_enderecos()
-    if opcoes.arquivo != "-":  # a entrada padrão só pode ser lida uma vez, e quem a lê é Pedidos
+    if opcoes.arquivo is None or os.path.isfile(opcoes.arquivo):  # um pipe, só Pedidos lê
         ler_pedidos(opcoes)
     nome_da_loja(pasta)
-    with pasta.ler(ESQUEMAS) as bancos:
+    with pasta.ler(ESQUEMAS, esperar=True) as bancos:
         if opcoes.falha and opcoes.falha.quando and pendentes(bancos):
             terminar = pasta.comando("orquestracao.py", "--sem-pedido", "--ate-concluir")
             sair_com_erro(f"--falha atingiria um pedido antigo, ainda pendente. Antes: {terminar}")
@@ -136,7 +136,7 @@ class Lancador:
 
     def encerrar(self) -> int:
         """Mata todos, o RabbitMQ por último, e dá o veredito. Devolve o status de saída."""
-        time.sleep(0.2)  # Pedidos grava o fim de um pedido um instante antes de desenhá-lo
+        time.sleep(0.2)  # só pela tela: Pedidos grava o fim um instante antes de desenhá-lo
         for nome in [*SERVICOS, "rabbitmq"]:
             if nome in self.processos:
                 self.matar(nome)
@@ -145,7 +145,7 @@ class Lancador:
             terminar = self.pasta.comando("orquestracao.py", "--sem-pedido", "--ate-concluir")
             dizer(f"Para terminar: {terminar}")
         if self.vai_cair and self.vai_cair.returncode != MORTO:
-            dizer(f"--falha: ninguém caiu, porque {self.opcoes.falha.quem} não chegou a esse ponto")
+            dizer("--falha: ninguém caiu")
         return 0 if tudo_certo and not self.houve_erro else 1
 
     # --- os processos ---
@@ -172,7 +172,7 @@ class Lancador:
                 if opcao == "--arquivo" and texto != "-":
                     texto = a_partir_da_raiz(texto)
                 palavras += [f"{opcao}={texto}"] if texto.startswith("-") else [opcao, texto]
-        return self.executar(*ENVIAR, *palavras, com_pipe=self.opcoes.arquivo != "-").wait()
+        return self.executar(*ENVIAR, *palavras, com_pipe=self.opcoes.arquivo is None).wait()
 
     def iniciar_todos(self) -> None:
         """Inicia os PROGRAMAS, em ordem. Só nesta primeira vez alguém recebe --falha."""
@@ -220,13 +220,13 @@ class Lancador:
 
     def nada_pendente(self) -> bool:
         """Diz se todos os pedidos terminaram."""
-        with self.pasta.ler({"pedidos": ESQUEMAS["pedidos"]}) as bancos:
+        with self.pasta.ler({"pedidos": ESQUEMAS["pedidos"]}, esperar=True) as bancos:
             consulta = "SELECT 1 FROM pedidos WHERE estado = 'pendente' LIMIT 1"
             return not bancos["pedidos"].execute(consulta).fetchall()
 
     def mostrar_veredito(self) -> bool:
         """Mostra os pedidos desta execução e o veredito. Devolve True se está tudo certo."""
-        with self.pasta.ler(ESQUEMAS) as bancos:
+        with self.pasta.ler(ESQUEMAS, esperar=True) as bancos:
             consulta = "SELECT pedido FROM pedidos WHERE rowid > ? ORDER BY rowid"
             novos = [id for (id,) in bancos["pedidos"].execute(consulta, (self.ultimo_no_comeco,))]
             mostrar_pedidos(bancos, self.pendentes_no_comeco + novos)

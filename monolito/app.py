@@ -5,7 +5,6 @@ cada pedido passa pelo Two-Phase Commit (2PC), que é a função `conduzir`, em
 duas_fases/coordenador.py.
 """
 
-import sqlite3
 import sys
 from argparse import Namespace
 from contextlib import closing
@@ -18,7 +17,7 @@ import envio
 import estoque
 import pagamentos
 import pedidos
-from comum.banco import Banco, ocupado
+from comum.banco import Banco
 from comum.opcoes import DE_PEDIDO, LinhaDeComando, ler_pedidos, positivo
 from comum.pasta import Pasta
 from comum.pedido import PedidoNovo, dar_ids
@@ -81,13 +80,12 @@ def atender(pedidos_novos: list[PedidoNovo], pasta: Pasta, opcoes: Namespace) ->
     if not opcoes.sem_recuperar:
         recuperar_e_mostrar(bancos, participantes, log)
 
-    rede.passos = 0
-    rede.so_conta = len(pedidos_novos) > POUCOS and not opcoes.passo
+    rede.comecar_pedidos(sem_desenho=len(pedidos_novos) > POUCOS and not opcoes.passo)
     ids = []
     for id, pedido_novo in dar_ids(bancos["pedidos"], pedidos_novos):
         conduzir(pedidos.criar(id, pedido_novo), participantes, log)
         ids.append(id)
-        if rede.so_conta:
+        if rede.sem_desenho:
             mostrar_progresso(len(ids), len(pedidos_novos))
     mostrar_pedidos(bancos, ids)
     return encerrar(bancos, rede, opcoes)
@@ -101,12 +99,7 @@ def ocupar(pasta: Pasta) -> Banco:
     with pasta.explicar_erros(pasta.caminho / EM_USO):
         pasta.caminho.mkdir(parents=True, exist_ok=True)
         em_uso = Banco(pasta.caminho / EM_USO)
-        try:
-            em_uso.execute("BEGIN EXCLUSIVE")
-        except sqlite3.OperationalError as erro:
-            if ocupado(erro):
-                sair_com_erro(f"outro programa está usando {pasta.caminho}. Espere ele terminar")
-            raise
+        em_uso.execute("BEGIN EXCLUSIVE")
     return em_uso
 
 

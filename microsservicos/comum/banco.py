@@ -16,8 +16,8 @@ from comum.terminal import dizer
 
 PACIENCIA = 1  # segundos de espera por outro programa, antes de dizer isso na tela
 SO_TRANSACAO = (
-    "tire o commit, o rollback, o executescript ou o `with banco`. Use banco.execute e deixe o "
-    "COMMIT para o fim do `with transacao(banco)`, que o serviço ou o participante já abriu"
+    "tire o commit, o rollback, o executescript ou o `with banco`. Use banco.execute, porque "
+    "nesta loja só `with transacao(banco)` faz o COMMIT, depois que a sua função termina"
 )
 
 
@@ -75,6 +75,6 @@ class Banco(sqlite3.Connection):
         raise RuntimeError(SO_TRANSACAO)
 
 
-def ocupado(erro: sqlite3.Error) -> bool:
+def ocupado(erro: Exception) -> bool:
     """Diz se o SQLite desistiu porque outra conexão está com o arquivo."""
     return "database is locked" in str(erro)  # o Python 3.10 não dá o código do erro

@@ -33,14 +33,16 @@ class Pasta:
     def comando(self, *palavras: str) -> str:
         """Devolve o comando que roda um programa sobre esta pasta, para digitar na do projeto."""
         dados = ["--dados", a_partir_da_raiz(self.dados)] if self.dados else []
-        return " ".join(map(_entre_aspas, [_python_digitado(), *palavras, *dados]))
+        return " ".join(map(_entre_aspas, [python_digitado(), *palavras, *dados]))
 
     @contextmanager
     def explicar_erros(self, arquivo: Path) -> Iterator[None]:
-        """Encerra o programa se, dentro do bloco, o arquivo não abre ou não é um banco."""
+        """Encerra o programa se, dentro do bloco, o arquivo está em uso ou não é um banco."""
         try:
             yield
         except (OSError, sqlite3.OperationalError) as erro:
+            if ocupado(erro):
+                sair_com_erro(f"outro programa está usando {arquivo}. Espere ele terminar")
             sair_com_erro(f"não consigo usar {arquivo} ({erro}). Escolha outra pasta com --dados")
         except sqlite3.DatabaseError:
             sair_com_erro(f"{arquivo} está danificado. {self.como_recomecar}")
@@ -65,21 +67,26 @@ class Pasta:
         return banco
 
     @contextmanager
-    def ler(self, esquemas: Esquemas) -> Iterator[dict[str, Banco]]:
-        """Abre os bancos só para ler. Um que ainda não existe aparece com os dados iniciais."""
+    def ler(self, esquemas: Esquemas, esperar: bool = False) -> Iterator[dict[str, Banco]]:
+        """Abre os bancos só para ler. Um que ainda não existe aparece com os dados iniciais.
+
+        Quem grava não impede a leitura. esperar: por um programa que quer o arquivo só para ele.
+        """
         if self.dados and not self.dados.is_dir():
-            sair_com_erro(f"a pasta {self.dados} não existe. Confira --dados")
+            sair_com_erro(f"a pasta {self.dados} não existe")
         with ExitStack() as abertos:
             yield {
-                nome: abertos.enter_context(closing(self._ler_banco(nome, sql)))
+                nome: abertos.enter_context(closing(self._ler_banco(nome, sql, esperar)))
                 for nome, sql in esquemas.items()
             }
 
-    def _ler_banco(self, nome: str, sql: str) -> Banco:
+    def _ler_banco(self, nome: str, sql: str, esperar: bool) -> Banco:
         arquivo = self.caminho / f"{nome}.db"
         with self.explicar_erros(arquivo):
             if arquivo.exists():
                 banco = Banco(arquivo)
+                if esperar:
+                    banco.insistir("PRAGMA user_version")
                 if _versao(banco):
                     return banco
                 banco.close()
@@ -121,12 +128,12 @@ def _versao(banco: Banco) -> int:
 
 
 def _em_uso(arquivo: Path) -> bool:
-    """O SQLite só sai do modo WAL se nenhuma outra conexão está com o arquivo aberto."""
+    """No modo WAL, o SQLite só dá um arquivo com exclusividade se ninguém mais o tem aberto."""
     if not arquivo.exists():
         return False
     try:
         with closing(Banco(arquivo)) as banco:
-            banco.execute("PRAGMA journal_mode = DELETE")
+            banco.executescript("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE")
     except sqlite3.DatabaseError as erro:
         return ocupado(erro)  # um banco danificado pode ser apagado
     return False
@@ -138,8 +145,8 @@ def a_partir_da_raiz(caminho: Path | str) -> str:
     return str(inteiro.relative_to(RAIZ) if inteiro.is_relative_to(RAIZ) else inteiro)
 
 
-def _python_digitado() -> str:
-    """Só o nome, como python3, se ele leva a este mesmo Python. Senão, o caminho."""
+def python_digitado() -> str:
+    """Devolve só o nome, como python3, se ele leva a este mesmo Python. Senão, o caminho."""
     nome = Path(sys.orig_argv[0]).name
     no_path = Path(shutil.which(nome) or "")
     return nome if no_path == Path(sys.executable) else a_partir_da_raiz(sys.executable)

@@ -97,7 +97,7 @@ def conferir_pedido(pedido: object) -> None:
     if "id" in pedido and not _tem_formato(ID, pedido["id"]):
         raise ValueError("id: use de 1 a 64 caracteres entre A-Z a-z 0-9 . _ -")
     if not _nome_valido(pedido.get("cliente")):
-        raise ValueError("cliente: use de 1 a 64 caracteres")
+        raise ValueError("cliente: use de 1 a 64 caracteres, sem nenhum invisível")
     if not _tem_formato(CEP, pedido.get("cep")):
         raise ValueError("cep: use oito dígitos, com ou sem hífen")
     itens = pedido.get("itens")

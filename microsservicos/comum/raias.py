@@ -6,8 +6,8 @@ from typing import NamedTuple
 from comum.terminal import LARGURA, abreviar
 
 MARGEM = 11  # a coluna da primeira raia; antes dela vêm o id do pedido e o número do passo
-PONTO, QUEDA = "●", "×"  # o que acontece dentro de uma raia
-IDA, VOLTA = "─", "═"  # o traço de uma seta
+SINAL_COMUM, SINAL_DE_QUEDA = "●", "×"  # o que acontece dentro de uma raia
+TRACO_DE_IDA, TRACO_DE_VOLTA = "─", "═"  # o traço de uma seta
 
 
 class Passo(NamedTuple):
@@ -17,14 +17,15 @@ class Passo(NamedTuple):
     de: str
     texto: str
     para: str = ""
-    sinal: str = ""  # QUEDA no lugar do PONTO, ou VOLTA no lugar da IDA
+    sinal: str = ""  # SINAL_DE_QUEDA ou TRACO_DE_VOLTA, se não é um passo comum
     nota: str = ""  # um complemento do texto
     numero: int = 0  # 0 se o passo não é numerado
 
 
 def passo_de_queda(pedido: str, quem: str, quando: str) -> Passo:
     """Devolve o passo de --falha, igual nas duas lojas. quando: como "antes-de-gravar"."""
-    return Passo(pedido, quem, f"{quem.capitalize()} cai {quando.replace('-', ' ')}", sinal=QUEDA)
+    texto = f"{quem.capitalize()} cai {quando.replace('-', ' ')}"
+    return Passo(pedido, quem, texto, sinal=SINAL_DE_QUEDA)
 
 
 class Raias:
@@ -58,7 +59,7 @@ class Raias:
 
     def _ponto(self, linha: str, passo: Passo) -> str:
         coluna = self.colunas[passo.de]
-        linha = _sobrepor(linha, coluna, passo.sinal or PONTO)
+        linha = _sobrepor(linha, coluna, passo.sinal or SINAL_COMUM)
         if passo.nota:  # depois da raia seguinte, para não cobrir a trava dela
             seguinte = min(outra for outra in self.colunas.values() if outra > coluna)
             linha = _ao_lado(linha, seguinte, seguinte, passo.nota)
@@ -75,7 +76,7 @@ class Raias:
             dentro, fora = "", dentro
         elif len(dentro) + 2 < comprimento:
             dentro = f" {dentro} "
-        haste = dentro.center(comprimento, passo.sinal or IDA)
+        haste = dentro.center(comprimento, passo.sinal or TRACO_DE_IDA)
         linha = _sobrepor(linha, esquerda + 1, f"{haste}►" if origem < destino else f"◄{haste}")
         if linha[origem] == "│":
             linha = _sobrepor(linha, origem, "├" if origem < destino else "┤")

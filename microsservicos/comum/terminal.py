@@ -51,7 +51,10 @@ def dizer(texto: str, cor: str = "", fim: str = "\n") -> None:
 def perguntar(texto: str, cor: str = "") -> str:
     """Escreve o texto e devolve a linha digitada, com o "\\n", ou "" se a entrada acabou."""
     dizer(texto, cor, fim="" if tem_teclado() else "\n")  # no teclado, o Enter termina a linha
-    return str(sys.stdin.readline())
+    linha: str = sys.stdin.readline()
+    if tem_teclado() and not linha:  # um Ctrl-D não termina a linha
+        print()
+    return linha
 
 
 def ler_linhas(ao_ler: Callable[[str], None], ao_acabar: Callable[[], None]) -> None:

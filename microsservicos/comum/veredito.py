@@ -31,11 +31,18 @@ class Parte(NamedTuple):
 
     tabela: str  # tem a coluna `pedido`
     por_extenso: Callable[[Any], str]  # recebe a linha, que se lê como um dicionário
+    devido: Callable[[Any], str] | None = None  # a parte certa, a partir da linha de `pedidos`
+    invariante: str = ""  # a que falha se a parte não é a certa
 
 
 def unidades(item: Any) -> str:
     """Diz um produto e uma quantidade, como "2 livros"."""
     return f"{item['quantidade']} {item['produto']}{'' if item['quantidade'] == 1 else 's'}"
+
+
+def itens(pedido: Any) -> str:
+    """Diz o que foi pedido, como "1 caneca, 2 livros"."""
+    return _juntar(map(unidades, json.loads(pedido["itens"])))
 
 
 def cobranca(pedido: Any) -> str:
@@ -44,15 +51,9 @@ def cobranca(pedido: Any) -> str:
 
 
 PARTES = {  # um serviço novo entra no veredito com uma linha aqui
-    "estoque": Parte("reservas", unidades),
-    "pagamentos": Parte("cobrancas", cobranca),
+    "estoque": Parte("reservas", unidades, devido=itens, invariante="estoque"),
+    "pagamentos": Parte("cobrancas", cobranca, devido=cobranca, invariante="dinheiro"),
     "envio": Parte("envios", lambda envio: "um pacote"),
-}
-DEVIDO: dict[
-    str, tuple[str, Callable[[Any], str]]
-] = {  # a invariante, e a parte certa de um pedido
-    "estoque": ("estoque", lambda pedido: _juntar(map(unidades, json.loads(pedido["itens"])))),
-    "pagamentos": ("dinheiro", cobranca),
 }
 
 # Cada consulta acha as contas que não fecham: o nome, o que saiu dela e o que os pedidos têm.
@@ -109,7 +110,7 @@ def _erros_na_parte(bancos: Bancos, nome: str, duvidas: Duvidas) -> Iterator[tup
     """Compara cada pedido com o que o banco `nome` guarda dele."""
     pedidos = _linhas(bancos["pedidos"], "SELECT * FROM pedidos")  # a leitura é deste instante
     guardado = _guardado(bancos, nome)
-    invariante, devido = DEVIDO.get(nome, ("", None))
+    _, _, devido, invariante = PARTES[nome]
     for pedido in pedidos:
         id, estado = pedido["pedido"], pedido["estado"]
         parte = guardado.pop(id, "")
@@ -132,7 +133,7 @@ def partes_de(bancos: Bancos, id: str) -> dict[str, str]:
 
 def _guardado(bancos: Bancos, nome: str, so_de: str = "") -> dict[str, str]:
     """Devolve {id: o que o banco `nome` guarda}, de todos os pedidos ou só de um."""
-    tabela, por_extenso = PARTES[nome]
+    tabela, por_extenso, _, _ = PARTES[nome]
     consulta = f"SELECT * FROM {tabela} {'WHERE pedido = :id' if so_de else ''} ORDER BY pedido"
     linhas = _linhas(bancos[nome], consulta, id=so_de)
     return {

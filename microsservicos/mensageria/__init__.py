@@ -8,6 +8,7 @@ conexao.py          onde está o RabbitMQ, e por que não deu para entrar
 broker_privado.py   liga um RabbitMQ só nosso, se a máquina não tem um rodando
 """
 
+from comum.pasta import python_digitado
 from comum.terminal import configurar_terminal, sair_com_erro
 
 try:
@@ -16,5 +17,5 @@ except ImportError:
     configurar_terminal()
     sair_com_erro(
         "falta o pika 1.5. Digite `. .venv/bin/activate` (no Linux e no macOS) ou instale-o com "
-        "python -m pip install -r requirements.txt"
+        f"{python_digitado()} -m pip install -r requirements.txt"
     )

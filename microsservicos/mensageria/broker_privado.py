@@ -27,8 +27,7 @@ SCRIPT_DO_NO = """
 pasta=$(mktemp -d) && cd "$pasta" || exit
 export HOME="$pasta" RABBITMQ_MNESIA_BASE="$pasta/filas" RABBITMQ_LOG_BASE="$pasta"
 export RABBITMQ_CONFIG_FILE="$pasta/rabbitmq.conf" RABBITMQ_ENABLED_PLUGINS_FILE="$pasta/plugins"
-printf '%s' "$CONFIGURACAO" >rabbitmq.conf
-unset CONFIGURACAO
+printf '%s' "$2" >rabbitmq.conf
 echo "[rabbitmq_management]." >plugins
 exec 3<&0
 epmd >/dev/null & epmd=$!
@@ -75,24 +74,24 @@ def ligar_no(endereco: URLParameters) -> subprocess.Popen[bytes]:
     dizer(f"rabbitmq: ligando um em {ip}:{endereco.port}. A página dele:")
     dizer(f"  http://localhost:{porta_da_pagina} (usuário {usuario.username}, senha {senha})")
     configuracao = f"""
-        default_user = {usuario.username}
-        default_pass = {usuario.password}
-        default_vhost = {endereco.virtual_host}
         listeners.tcp.local = {ip}:{endereco.port}
         management.tcp.ip = 127.0.0.1
         management.tcp.port = {porta_da_pagina}\n"""
     return subprocess.Popen(
-        ["sh", "-c", SCRIPT_DO_NO, "sh", servidor],
+        ["sh", "-c", SCRIPT_DO_NO, "sh", servidor, configuracao],
         stdin=subprocess.PIPE,
         start_new_session=True,  # sem o Ctrl-C do terminal
-        env=_ambiente_do_no() | {"CONFIGURACAO": configuracao},  # num argumento, o `ps` mostraria
+        env=_ambiente_do_no(usuario, endereco.virtual_host),
     )
 
 
-def _ambiente_do_no() -> dict[str, str]:
+def _ambiente_do_no(usuario: PlainCredentials, vhost: str) -> dict[str, str]:
     """As variáveis que separam o nosso nó de qualquer outro RabbitMQ da máquina."""
     herdadas = [nome for nome in os.environ if not nome.startswith(("RABBITMQ_", "ERL_"))]
     return {nome: os.environ[nome] for nome in herdadas} | {
+        "RABBITMQ_DEFAULT_USER": usuario.username,
+        "RABBITMQ_DEFAULT_PASS": usuario.password,  # num argumento, o `ps` a mostraria
+        "RABBITMQ_DEFAULT_VHOST": vhost,
         "RABBITMQ_NODENAME": "loja@localhost",
         "RABBITMQ_LOGS": "-",
         "RABBITMQ_CONF_ENV_FILE": "/dev/null",

@@ -51,7 +51,7 @@ def servir(
                 fila = Fila(conexao, nome, servico.nome)
                 dizer(f"{servico.nome}: ouvindo a fila {fila.nome}, em {onde}")
                 espera.terminar()
-                com_falhas = FilaComFalhas(fila, servico.nome, opcoes, enter)
+                com_falhas = FilaComFalhas(fila, servico, opcoes, enter)
                 ultimo_aberto = 0
                 while True:
                     if abrir_sagas:

@@ -1,6 +1,6 @@
 """O desenho da saga. Este arquivo só desenha, e você pode pular."""
 
-from comum.raias import VOLTA, Passo, Raias, passo_de_queda
+from comum.raias import TRACO_DE_VOLTA, Passo, Raias, passo_de_queda
 from comum.terminal import POUCOS, dizer
 from saga.ambiente import DO_LANCADOR
 from saga.coreografia import EVENTOS, SERVICOS, Evento
@@ -15,7 +15,8 @@ def passos_de(evento: Evento) -> list[Passo]:
     texto = f"{evento.tipo}*" if evento.causa_repetida else evento.tipo
     if not ouvintes:
         return [Passo(id, publicador, f"{texto}: {motivo}" if motivo else texto)]
-    return [Passo(id, publicador, texto, ouvinte, VOLTA if motivo else "") for ouvinte in ouvintes]
+    traco = TRACO_DE_VOLTA if motivo else ""
+    return [Passo(id, publicador, texto, ouvinte, traco) for ouvinte in ouvintes]
 
 
 class Diagrama:

@@ -13,7 +13,7 @@ from comum.terminal import abreviar, dizer, morrer
 from saga.ambiente import DO_LANCADOR, pasta_da_saga
 from saga.coreografia import Evento
 from saga.diagrama import Diagrama
-from saga.servico import FilaDeEventos
+from saga.servico import FilaDeEventos, Servico
 
 
 class FilaComFalhas:
@@ -22,22 +22,25 @@ class FilaComFalhas:
     opcoes: as do serviço. enter: é marcado a cada Enter.
     """
 
-    def __init__(self, fila: FilaDeEventos, servico: str, opcoes: Namespace, enter: Event):
+    def __init__(self, fila: FilaDeEventos, servico: Servico, opcoes: Namespace, enter: Event):
         self.fila = fila
         self.servico = servico
         self.opcoes = opcoes
         self.enter = enter
         self.diagrama = Diagrama()
+        self.alvo: Evento | None = None  # o evento com que --falha pega o serviço
 
     def receber(self) -> list[Evento]:
         """Quem morre aqui ainda não fez nada."""
         eventos = self.fila.receber()
-        self._talvez_morrer("antes-de-gravar", eventos)
+        if self.opcoes.falha:
+            self.alvo = next(filter(self._serve_de_alvo, eventos), None)
+        self._talvez_morrer("antes-de-gravar")
         return eventos
 
     def publicar(self, eventos: list[Evento]) -> None:
         """Quem morre aqui já gravou, e ninguém sabe. Com --passo, sai um evento a cada Enter."""
-        self._talvez_morrer("antes-de-responder", eventos)
+        self._talvez_morrer("antes-de-responder")
         if not self.opcoes.passo:
             self._desenhar_e_publicar(eventos)
             return
@@ -47,15 +50,19 @@ class FilaComFalhas:
 
     def ack(self, eventos: list[Evento]) -> None:
         """Quem morre aqui já respondeu, mas a fila vai entregar os eventos de novo."""
-        self._talvez_morrer("depois-de-responder", eventos)
+        self._talvez_morrer("depois-de-responder")
         self.fila.ack(eventos)
 
-    def _talvez_morrer(self, quando: str, eventos: list[Evento]) -> None:
-        if self.opcoes.falha != quando:
+    def _serve_de_alvo(self, evento: Evento) -> bool:
+        """O lançador quer a falha num pedido novo, e não na sobra de um que já terminou."""
+        return not (DO_LANCADOR and self.servico.anotada(evento.id))
+
+    def _talvez_morrer(self, quando: str) -> None:
+        if not self.alvo or self.opcoes.falha != quando:
             return
-        self.diagrama.desenhar_queda(eventos[0], self.servico, quando)
+        self.diagrama.desenhar_queda(self.alvo, self.servico.nome, quando)
         if not DO_LANCADOR:  # lá, basta digitar o nome, e o lançador diz isso
-            programa = f"microsservicos/servico_{self.servico}.py"
+            programa = f"microsservicos/servico_{self.servico.nome}.py"
             dizer(f"Para voltar: {pasta_da_saga(self.opcoes.dados).comando(programa)}")
         morrer()
 
@@ -65,7 +72,7 @@ class FilaComFalhas:
         else:
             aviso = f"{evento.id} está gravado. Enter publica"
         self.enter.clear()  # um Enter antigo não conta para este passo
-        dizer(abreviar(f"{self.servico}: {aviso}"))
+        dizer(abreviar(f"{self.servico.nome}: {aviso}"))
         self.enter.wait()
 
     def _desenhar_e_publicar(self, eventos: list[Evento]) -> None:

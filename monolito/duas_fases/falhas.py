@@ -13,7 +13,7 @@ from pathlib import Path
 
 from comum.opcoes import Queda
 from comum.pedido import Pedido
-from comum.raias import QUEDA, Passo, passo_de_queda
+from comum.raias import SINAL_DE_QUEDA, Passo, passo_de_queda
 from comum.terminal import dizer, morrer, perguntar, sair_com_erro
 from duas_fases.diagrama import COORDENADOR, Diagrama
 from duas_fases.log import Log
@@ -28,16 +28,21 @@ class Rede(ABC):
         self.cair_em = cair_em
         self.fora_do_ar = queda.quem if queda and not queda.quando else ""
         self.passos = 0
-        self.so_conta = False  # com muitos pedidos, só um passo em que alguém cai é acompanhado
+        self.sem_desenho = False  # com muitos pedidos, só um passo em que alguém cai é acompanhado
 
     @abstractmethod
     def acompanhar(self, passo: Passo) -> None:
-        """É chamado a cada passo, que o terminal desenha e a simulação anota."""
+        """É chamado a cada passo, que o terminal desenha e a simulação registra."""
+
+    def comecar_pedidos(self, sem_desenho: bool) -> None:
+        """Depois da recuperação, a numeração dos passos recomeça."""
+        self.passos = 0
+        self.sem_desenho = sem_desenho
 
     def dar_passo(self, id: str, de: str, texto: str, para: str = "", nota: str = "") -> None:
         """Conta mais um passo do pedido `id`."""
         self.passos += 1
-        if not self.so_conta or self.passos == self.cair_em:
+        if not self.sem_desenho or self.passos == self.cair_em:
             self.acompanhar(Passo(id, de, texto, para, nota=nota, numero=self.passos))
 
     def talvez_derrubar(self, id: str, quem: str, quando: str) -> None:
@@ -141,7 +146,7 @@ class RedeNoTerminal(Rede):
     def acompanhar(self, passo: Passo) -> None:
         """Desenha o passo. Depois morre ou espera um Enter, se as opções pedem."""
         linha = self.diagrama.desenhar(passo)
-        if passo.sinal == QUEDA:
+        if passo.sinal == SINAL_DE_QUEDA:
             dizer(linha, "vermelho")
         elif passo.numero == self.cair_em:
             dizer(linha)

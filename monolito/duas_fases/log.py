@@ -18,11 +18,13 @@ class Log:
         """Cria o arquivo, se falta, e acerta o que um programa morto deixou nele.
 
         Ele pode ter deixado meia linha, que não decide nada, ou uma decisão que ainda não chegou ao
-        disco. Uma gravação forçada resolve os dois casos.
+        disco, e que precisa chegar antes de alguém agir por causa dela.
         """
         self.arquivo = open(self.caminho, "ab")
         _, _, meia_linha = self.caminho.read_bytes().rpartition(b"\n")
-        self.forcar(" (linha cortada)" if meia_linha else "")
+        if meia_linha:
+            self.forcar(" (linha cortada)")
+        os.fsync(self.arquivo.fileno())
 
     def decidir(self, id: str) -> None:
         """Grava a linha "ID CONFIRMAR". Este é o instante em que o pedido é confirmado."""

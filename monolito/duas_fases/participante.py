@@ -89,6 +89,7 @@ class Participante:
 
     def travas(self) -> dict[str, list[str]]:
         """Devolve {id de um pedido em dúvida: o que ele trava}, como {"p-1": ["livro"]}."""
+        # Não usa `promessas`, que é uma mensagem do coordenador e pode ficar sem resposta.
         linhas = self.banco.execute("SELECT pedido, corpo FROM promessas")
         return {id: self.negocio.o_que_trava(json.loads(corpo)) for id, corpo in linhas}
 

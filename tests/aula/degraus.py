@@ -7,7 +7,7 @@ from collections.abc import Callable
 from difflib import SequenceMatcher
 from typing import NamedTuple
 
-from comum.raias import QUEDA
+from comum.raias import SINAL_DE_QUEDA
 from comum.terminal import LARGURA, configurar_terminal, dizer, perguntar
 from simulacao.busca import Falha
 from simulacao.casos import DUAS_CANECAS, Caso
@@ -27,7 +27,7 @@ class Degrau(NamedTuple):
     da_errado: bool = True  # se a busca discordar disto, alguém mudou a função
     exemplo: str = ""  # das histórias que servem, a tela mostra a primeira que tem este texto
     caso: Caso = DUAS_CANECAS
-    pergunta: str = "Ana pede 2 canecas. Morrer em que linha dá errado? Ou em nenhuma?"
+    pergunta: str = "Ana pede 2 canecas. Em que linha o programa não pode morrer?"
 
 
 def apresentar(descricao: str, degraus: list[Degrau], sexto: Callable[[], None]) -> None:
@@ -95,8 +95,8 @@ def mostrar_resposta(degrau: Degrau) -> None:
 def linhas_fatais(erradas: list[Historia]) -> str:
     """Diz em que linhas dá errado morrer, para quem morre na primeira destas histórias."""
     registros = [registro for historia in erradas for registro in historia.narrar()]
-    mortes = [registro for registro in registros if registro.passo.sinal == QUEDA]
+    mortes = [registro for registro in registros if registro.passo.sinal == SINAL_DE_QUEDA]
     quem = mortes[0].passo.de
-    linhas = {linha.numero for passo, linha, *_ in mortes if linha and passo.de == quem}
+    linhas = {linha.numero for passo, linha, _ in mortes if linha and passo.de == quem}
     numeros = ", ".join(map(str, sorted(linhas)))
-    return f"Linhas em que a morte de {quem.capitalize()} dá errado: {numeros}"
+    return f"Linhas em que {quem.capitalize()} não pode morrer: {numeros}"

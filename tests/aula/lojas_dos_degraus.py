@@ -17,13 +17,13 @@ from duas_fases.coordenador import recuperar
 from duas_fases.diagrama import COORDENADOR
 from duas_fases.falhas import ParticipanteNaRede, Rede
 from duas_fases.participante import Recusa
-from orquestracao import ESQUEMAS as ESQUEMAS_DA_SAGA
 from saga.coreografia import Evento
 from saga.servico import Servico
 from simulacao.banco import BancoSimulado
 from simulacao.casos import Caso
 from simulacao.historia import Codigo, Morte
 from simulacao.loja_2pc import LogSimulado, Loja2PC
+from simulacao.loja_saga import ESQUEMAS as ESQUEMAS_DA_SAGA
 from simulacao.loja_saga import OUVE, LojaSaga
 
 # --- o 2PC ---
@@ -62,7 +62,7 @@ class ComQuatroBancos(Loja2PC):
             if quem.nome in impacientes:
                 for id in quem.promessas():
                     quem.abortar(id, "cansou de esperar")
-                    self.anotar(Passo(id, quem.nome, "cansou de esperar e abortou"))
+                    self.registrar_passo(Passo(id, quem.nome, "cansou de esperar e abortou"))
         recuperar(self.participantes_na(rede), log)
 
 
@@ -115,7 +115,7 @@ class ServicoChamado(Servico):
             resposta = super().agir(evento)
         para = "" if self.nome == "pedidos" else self.nome
         funcao = self.ouve[evento.tipo].__name__
-        self.loja.anotar(Passo(evento.id_do_pedido, "pedidos", funcao, para))
+        self.loja.registrar_passo(Passo(evento.id_do_pedido, "pedidos", funcao, para))
         return resposta
 
 

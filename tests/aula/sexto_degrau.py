@@ -5,6 +5,7 @@ Tirar uma linha para ver se algum teste percebe chama-se teste de mutação (mut
 
 import ast
 import inspect
+import re
 import sys
 import textwrap
 from collections.abc import Callable
@@ -53,6 +54,8 @@ class SextoDegrau:
         """Ouve a aposta e conta a história que dá errado sem esta linha."""
         linha = self.fonte.splitlines()[numero - 1].strip()
         dizer(f"{numero:4} - {linha}", "vermelho")
+        if variavel := re.match(r"(\w+) = ", linha):
+            dizer(f"Sem ela, {variavel[1]} fica com None.")
         perguntar("Preveja: o que a loja sofre sem essa linha? ")
         historia = self.procurar(numero)
         if historia:

@@ -9,8 +9,9 @@ pode sumir, e a promessa reaparece.
 
 `participantes` é uma lista com Pedidos, Estoque, Pagamentos e Envio, nesta ordem. Cada um tem:
 
-    participante.preparar(pedido)     Grava uma promessa e trava o que o pedido usa (voto SIM), ou
-                                      levanta Recusa (voto NÃO). Chame uma vez só por pedido.
+    participante.preparar(pedido)     Grava uma promessa e trava o que o pedido usa. Não devolve
+                                      nada: voltar é o voto SIM, e levantar Recusa é o voto NÃO.
+                                      Chame uma vez só por pedido.
     participante.confirmar(id)        Cumpre a promessa: separa, cobra ou despacha. Não tem volta.
     participante.abortar(id, motivo)  Desfaz a promessa. O motivo é um texto, como str(recusa).
     participante.promessas()          {id: pedido}, com o que ele prometeu e ainda não resolveu.

@@ -26,7 +26,7 @@ pedido.criado de cada pedido pendente, e a saga precisa andar de novo a partir d
 
     with transacao(servico.banco):   Grava tudo o que o bloco faz no banco, ou nada. Fora de uma
                                      transação, cada gravação acontece sozinha. Uma transação não
-                                     pode ficar dentro de outra.
+                                     pode ficar dentro de outra. Use isto, e não `banco.commit()`.
 
     evento.id      Como "p-1:pedido.criado". Quando o evento se repete, o id é o mesmo.
     evento.tipo    Como "pedido.criado".

@@ -4,8 +4,8 @@ import pytest
 
 from saga.coreografia import EVENTOS, novo_evento
 from simulacao.casos import CENARIO, Venda
-from simulacao.loja_saga import DA_LOJA, LojaSaga
-from simulacao.prova import exigir_que_de_certo
+from simulacao.correcao import exigir_que_de_certo
+from simulacao.loja_saga import CODIGO_REAL, LojaSaga
 
 ((LIVROS, _),) = CENARIO["sucesso"]
 
@@ -16,7 +16,7 @@ class LojaComDesistencia(LojaSaga):
     def __init__(self, gatilho, fim):
         if "pedido.desistido" not in EVENTOS:
             pytest.fail("Acrescente pedido.desistido à tabela EVENTOS.", pytrace=False)
-        super().__init__(DA_LOJA, [Venda(LIVROS, fim), Venda(LIVROS, "concluido")])
+        super().__init__(CODIGO_REAL, [Venda(LIVROS, fim), Venda(LIVROS, "concluido")])
         self.gatilho = gatilho
 
     def entregar(self, evento):

@@ -6,24 +6,24 @@ from comum.veredito import PARTES
 from saga.coreografia import SERVICOS
 from simulacao.busca import Plano
 from simulacao.casos import CENARIO, TODOS
-from simulacao.loja_saga import DA_LOJA, LojaSaga
-from simulacao.prova import exigir_que_de_certo
+from simulacao.correcao import exigir_que_de_certo
+from simulacao.loja_saga import CODIGO_REAL, LojaSaga
 
 
 @pytest.fixture(autouse=True)
 def fidelidade_faz_parte_da_loja():
     if "fidelidade" not in SERVICOS:
-        pytest.fail("Dê a fidelidade um evento para publicar, na tabela EVENTOS.", pytrace=False)
+        pytest.fail("Na tabela EVENTOS, falta um evento publicado por fidelidade.", pytrace=False)
     if "fidelidade" not in PARTES:
         pytest.fail("Acrescente fidelidade a PARTES, em comum/veredito.py.", pytrace=False)
 
 
 def test_ana_ganha_um_ponto_a_cada_real():
-    loja = LojaSaga(DA_LOJA, CENARIO["sucesso"])
+    loja = LojaSaga(CODIGO_REAL, CENARIO["sucesso"])
     loja.rodar(Plano())
     pontos = loja.bancos["fidelidade"].execute("SELECT pedido, cliente, pontos FROM pontos")
     assert pontos.fetchall() == [("p-1", "ana", 100)]
 
 
 def test_so_um_pedido_concluido_tem_pontos_e_ele_sempre_tem():
-    exigir_que_de_certo([LojaSaga(DA_LOJA, caso) for caso in TODOS], max_falhas=1)
+    exigir_que_de_certo([LojaSaga(CODIGO_REAL, caso) for caso in TODOS], max_falhas=1)

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from simulacao.aluno import corrigir
+from simulacao.correcao import corrigir
 from simulacao.loja_2pc import Loja2PC
 
 
 def test_minha_2pc_resiste_a_duas_falhas():
-    if erro := corrigir(Path(__file__).with_name("minha_2pc.py"), Loja2PC, "conduzir"):
+    if erro := corrigir(Path(__file__).with_name("minha_2pc.py"), Loja2PC):
         pytest.fail(erro, pytrace=False)

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from simulacao.aluno import corrigir
+from simulacao.correcao import corrigir
 from simulacao.loja_saga import LojaSaga
 
 
 def test_minha_saga_resiste_a_duas_falhas():
-    if erro := corrigir(Path(__file__).with_name("minha_saga.py"), LojaSaga, "processar_lote"):
+    if erro := corrigir(Path(__file__).with_name("minha_saga.py"), LojaSaga):
         pytest.fail(erro, pytrace=False)

@@ -4,8 +4,8 @@ import pytest
 
 from saga.coreografia import EVENTOS
 from simulacao.casos import TODOS
-from simulacao.loja_saga import DA_LOJA, LojaSaga
-from simulacao.prova import exigir_que_de_certo
+from simulacao.correcao import exigir_que_de_certo
+from simulacao.loja_saga import CODIGO_REAL, LojaSaga
 
 
 def test_os_servicos_so_falam_com_o_orquestrador():
@@ -17,4 +17,4 @@ def test_os_servicos_so_falam_com_o_orquestrador():
 
 
 def test_a_saga_continua_terminando_bem():
-    exigir_que_de_certo([LojaSaga(DA_LOJA, caso) for caso in TODOS], max_falhas=1)
+    exigir_que_de_certo([LojaSaga(CODIGO_REAL, caso) for caso in TODOS], max_falhas=1)

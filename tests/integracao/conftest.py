@@ -39,5 +39,5 @@ def isolada(maquina: Maquina) -> Maquina:
     """Uma máquina com um endereço livre, em que o teste pode ligar e matar um RabbitMQ só dele."""
     from mensageria.broker_privado import porta_livre  # os testes de unidade rodam sem o pika
 
-    maquina.ambiente["RABBITMQ_URL"] = f"amqp://turma:segredo@localhost:{porta_livre()}/"
+    maquina.ambiente["RABBITMQ_URL"] = f"amqp://turma:segredo%23@localhost:{porta_livre()}/"
     return maquina

@@ -44,7 +44,7 @@ def vereditos_da_pagina(quando, lado):
     escolha = {"cenario": "sucesso", "falha": f"pagamentos:{quando}"}
     (historia,) = [outra for outra in dados["historias"] if escolha.items() <= outra.items()]
     return [
-        (passo["nota"], pecas[passo["estado"]][coluna]["guarda"][0] != "nada", passo["texto"])
+        (passo["nota"], pecas[passo["estado"]][coluna]["guarda"] != "nada", passo["texto"])
         for passo in (pecas[numero] for numero in pecas[historia["lados"][lado]]["passos"])
         if passo["tipo"] == "veredito"
     ]

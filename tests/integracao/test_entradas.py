@@ -85,9 +85,10 @@ def test_limpar_apaga_os_arquivos_da_loja_ate_os_danificados_e_nenhum_outro(maqu
 
 def test_limpar_nao_apaga_nada_se_um_banco_esta_aberto(maquina):
     maquina.rodar(MONOLITO)
-    with closing(sqlite3.connect(maquina.dados / "monolito/envio.db")) as outro_programa:
-        outro_programa.execute("SELECT * FROM envios").fetchall()
-        assert "envio.db" in maquina.recusa(f"{MONOLITO} --limpar")
+    for aberto in "envio.db", "pedidos.db":
+        with closing(sqlite3.connect(maquina.dados / "monolito" / aberto)) as outro_programa:
+            outro_programa.execute("SELECT * FROM promessas").fetchall()
+            assert aberto in maquina.recusa(f"{MONOLITO} --limpar")
     assert maquina.fins("monolito") == {"p-1": "concluido"}
 
 

@@ -22,7 +22,7 @@ document.title = JSON.stringify({
   lojas: [...document.querySelectorAll(".loja")].map((loja) => ({
     passos: textos(loja, ".passo"),
     bancos: textos(loja, ".guarda"),
-    presos: textos(loja, ".presos.algum"),
+    avisos: textos(loja, ".aviso.ativo"),
     codigo: textos(loja, ".codigo .atual"),
   })),
 });
@@ -51,7 +51,7 @@ def test_a_pagina_esta_em_dia_e_e_leve():
 def test_um_link_abre_no_passo_com_as_travas_e_a_linha_de_codigo(ver):
     do_2pc, _ = ver("cenario=sucesso&falha=coordenador:9&passo=9")["lojas"]
     assert "CONFIRMAR" in do_2pc["passos"][-1] and "log.decidir" in do_2pc["codigo"][0]
-    assert do_2pc["presos"] == ["trava p-1", "trava livro", "trava ana", "trava p-1"]
+    assert do_2pc["avisos"] == ["trava p-1", "trava livro", "trava ana", "trava p-1"]
 
 
 def test_as_setas_avancam_e_recuam_as_duas_lojas(ver):
@@ -59,7 +59,7 @@ def test_as_setas_avancam_e_recuam_as_duas_lojas(ver):
         "", 'for (const lado of ["Right", "Right", "Right", "Left"]) teclar("Arrow" + lado)'
     )
     assert [len(loja["passos"]) for loja in vista["lojas"]] == [2, 2]
-    assert vista["lojas"][1]["presos"] == ["fila: pedido.criado"]
+    assert vista["lojas"][1]["avisos"] == ["fila: pedido.criado"]
     assert vista == ver(vista["endereco"][1:])
 
 

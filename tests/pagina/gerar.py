@@ -8,29 +8,36 @@ import json
 import sys
 import textwrap
 from collections.abc import Iterator
-from functools import cache, partial
+from functools import cache
 from itertools import zip_longest
 from pathlib import Path
 from typing import Any, NamedTuple
 
-sys.path.insert(1, str(Path(__file__).resolve().parents[1] / "aula"))
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "monolito"))
+sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "microsservicos"))
 
-from caminhos import RAIZ
 from comum.opcoes import MOMENTOS, Queda
-from comum.raias import QUEDA, VOLTA
+from comum.pasta import RAIZ
+from comum.raias import SINAL_DE_QUEDA, TRACO_DE_VOLTA
 from duas_fases.diagrama import COORDENADOR
 from simulacao import loja_2pc, loja_saga
 from simulacao.busca import Plano
 from simulacao.casos import CENARIO
-from simulacao.historia import RETORNO, VEREDITO, Linha, LojaSimulada, Registro
+from simulacao.historia import LojaSimulada
 from simulacao.loja_2pc import Loja2PC
 from simulacao.loja_saga import LojaSaga
+from simulacao.registro import SINAL_DE_REINICIO, SINAL_DE_VEREDITO, Cartao, Linha, Registro
 from simulacao.relato import dizer_venda
-from simulacao.retrato import retratar
 
 PAGINA = Path(__file__).with_name("lado-a-lado.html")
 MODELO = Path(__file__).with_name("modelo.html")
-TIPOS = {QUEDA: "queda", RETORNO: "retorno", VEREDITO: "veredito", VOLTA: "volta"}  # sinal: classe
+TIPOS = {
+    SINAL_DE_QUEDA: "queda",
+    SINAL_DE_REINICIO: "reinicio",
+    SINAL_DE_VEREDITO: "veredito",
+    TRACO_DE_VOLTA: "volta",
+}  # sinal: classe
 VIZINHAS = 2  # quantas linhas de código aparecem antes e depois da que deu o passo
 
 Json = dict[str, Any]
@@ -72,7 +79,7 @@ def escolhas(cenario: str) -> Iterator[Escolha]:
         for quando in MOMENTOS:
             texto = f"{quem.capitalize()} cai {quando.replace('-', ' ')}"
             yield Escolha(f"{quem}:{quando}", texto, queda=Queda(quem, quando))
-    sem_falhas = Loja2PC(loja_2pc.DA_LOJA, CENARIO[cenario]).rodar(Plano())
+    sem_falhas = Loja2PC(loja_2pc.CODIGO_REAL, CENARIO[cenario]).rodar(Plano())
     for passo, *_ in sem_falhas.narrar():
         if passo.numero:
             texto = f"o coordenador morre depois do passo {passo.numero} ({passo.texto})"
@@ -84,15 +91,17 @@ def contar(cenario: str, escolha: Escolha, pecas: "Pecas") -> Json:
     caso, queda = CENARIO[cenario], escolha.queda
     lados, vereditos = [], []
     for loja, programa in [
-        (Loja2PC(loja_2pc.DA_LOJA, caso, queda, escolha.cair_em), "monolito/app.py"),
-        (LojaSaga(loja_saga.DA_LOJA, caso, queda), "orquestracao.py"),
+        (Loja2PC(loja_2pc.CODIGO_REAL, caso, queda, escolha.cair_em), "monolito/app.py"),
+        (LojaSaga(loja_saga.CODIGO_REAL, caso, queda), "orquestracao.py"),
     ]:
-        no_comeco = pecas.guardar(estado(loja.raias, retratar(loja), presos={}, caido=""))
-        registros = loja.rodar(Plano()).narrar(partial(retratar, loja))
-        lado = {"comeco": no_comeco, "passos": list(passos(loja, registros, pecas))}
+        no_comeco = pecas.guardar(estado(loja.cartoes(), caido=""))
+        registros = loja.rodar(Plano()).narrar()
+        lado = {"comeco": no_comeco, "passos": list(passos(registros, pecas))}
         lado |= comandos(loja, f"python {programa}", cenario, escolha, registros)
         lados.append(pecas.guardar(lado))
-        vereditos.append([n for n, r in enumerate(registros, 1) if r.passo.sinal == VEREDITO])
+        vereditos.append(
+            [n for n, r in enumerate(registros, 1) if r.passo.sinal == SINAL_DE_VEREDITO]
+        )
     return {
         "cenario": cenario,
         "falha": escolha.id,
@@ -102,11 +111,11 @@ def contar(cenario: str, escolha: Escolha, pecas: "Pecas") -> Json:
     }
 
 
-def passos(loja: LojaSimulada, registros: list[Registro], pecas: "Pecas") -> Iterator[int]:
+def passos(registros: list[Registro], pecas: "Pecas") -> Iterator[int]:
     """Devolve o número da peça de cada passo."""
     caido = ""
-    for passo, linha, presos, retrato in registros:
-        caido = {QUEDA: passo.de, RETORNO: ""}.get(passo.sinal, caido)
+    for passo, linha, cartoes in registros:
+        caido = {SINAL_DE_QUEDA: passo.de, SINAL_DE_REINICIO: ""}.get(passo.sinal, caido)
         yield pecas.guardar(
             {
                 "numero": passo.numero,
@@ -115,22 +124,16 @@ def passos(loja: LojaSimulada, registros: list[Registro], pecas: "Pecas") -> Ite
                 "texto": passo.texto,
                 "nota": passo.nota,
                 "tipo": TIPOS.get(passo.sinal, "comum"),
-                "estado": pecas.guardar(estado(loja.raias, retrato, presos, caido)),
+                "estado": pecas.guardar(estado(cartoes, caido)),
                 "codigo": pecas.guardar(trecho(linha) if linha else None),
             }
         )
 
 
-def estado(raias: list[str], retrato: Json, presos: dict[str, list[str]], caido: str) -> list[Json]:
-    """Devolve, para cada raia, o que ela guarda, o que trava ou tem na fila, e se está no ar."""
-    return [
-        {
-            "guarda": retrato.get(raia, ["", ""]),
-            "presos": presos.get(raia, []),
-            "caiu": raia == caido,
-        }
-        for raia in raias
-    ]
+def estado(cartoes: dict[str, Cartao], caido: str) -> list[Json]:
+    """Devolve o cartão de cada raia, e se ela está fora do ar. O que está vazio fica de fora."""
+    completos = [cartao._asdict() | {"caiu": raia == caido} for raia, cartao in cartoes.items()]
+    return [{campo: valor for campo, valor in cartao.items() if valor} for cartao in completos]
 
 
 def comandos(
@@ -144,7 +147,7 @@ def comandos(
     if quem not in loja.raias:
         return {"comando": comando, "depois": f"Esta loja não tem {quem}, então ninguém cai."}
     comando += f" --cair-em {escolha.cair_em}" if escolha.cair_em else f" --falha {escolha.id}"
-    if not any(registro.passo.sinal == QUEDA for registro in registros):
+    if not any(registro.passo.sinal == SINAL_DE_QUEDA for registro in registros):
         depois = f"O pedido não chega a {quem.capitalize()}, então ninguém cai."
     elif isinstance(loja, Loja2PC):
         depois = f"Para voltar: {programa} --recuperar"

@@ -5,7 +5,7 @@ import tempfile
 from pathlib import Path
 
 AQUI = Path(__file__).resolve().parent
-DA_IMAGEM = "#cenario=sucesso&falha=pagamentos:antes-de-responder&passo=15"
+DA_IMAGEM = "#cenario=sucesso&falha=pagamentos:antes-de-responder&passo=11"
 
 
 def chromium(endereco: str, *opcoes: str) -> str:

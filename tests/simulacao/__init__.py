@@ -8,12 +8,13 @@ VeriSoft", POPL 1997.) Leia nesta ordem:
 
     busca.py        as falhas, o plano e a busca
     casos.py        os pedidos de cada história
-    historia.py     o que as duas lojas simuladas têm em comum: morrer, anotar e julgar
+    historia.py     o que as duas lojas simuladas têm em comum: rodar, morrer e julgar
     banco.py        um SQLite na memória, que sabe o que uma queda de energia levaria
     loja_2pc.py     o monolito, com um log e uma rede simulados
     loja_saga.py    os microsserviços, com filas simuladas
-    relato.py       conta uma história, nas raias
-    prova.py, aluno.py, retrato.py   o que os testes, os exercícios e a página pedem a mais
+
+Até aí é o verificador. O resto serve a quem o usa: registro.py guarda os passos de uma história,
+relato.py os desenha nas raias, e correcao.py carrega o arquivo de um aluno.
 
 Ficam de fora três falhas ou mais, duas cópias de um serviço e tudo o que depende do relógio.
 """

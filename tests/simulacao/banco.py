@@ -8,7 +8,7 @@ história seguinte. Dentro dela, há duas marcas (SAVEPOINT):
 """
 
 import sqlite3
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from typing import Any
 
 from comum.banco import Banco
@@ -18,8 +18,8 @@ from comum.pasta import executar_comandos
 class BancoSimulado(Banco):
     """O banco de um participante ou de um serviço. sql: cria as tabelas dele.
 
-    ao_escrever é chamada a cada INSERT, UPDATE ou DELETE. Um COMMIT, ou uma escrita fora de uma
-    transação, é uma gravação: ela fica entre antes_de_gravar(o_que) e depois_de_gravar().
+    ao_escrever é chamada a cada escrita de uma transação. Um COMMIT, ou uma escrita avulsa, é uma
+    gravação, e fica entre antes_de_gravar("do COMMIT") e depois_de_gravar().
     """
 
     def __init__(
@@ -33,11 +33,11 @@ class BancoSimulado(Banco):
         self.ao_escrever = ao_escrever
         self.antes_de_gravar = antes_de_gravar
         self.depois_de_gravar = depois_de_gravar
-        self.de_verdade = super().execute
+        self.de_verdade = sqlite3.Cursor(self).execute
         self.aberta = False  # se o programa está no meio de uma transação
         self.forcada = True  # se a próxima gravação espera pelo disco
         self.tem_o_que_perder = False  # se há uma gravação depois da última forçada
-        sqlite3.Connection.executescript(self, f"{sql}; BEGIN")
+        sqlite3.Cursor(self).executescript(f"{sql}; BEGIN")
 
     def recomecar(self) -> None:
         """Volta aos dados iniciais."""
@@ -64,46 +64,46 @@ class BancoSimulado(Banco):
         """Só conta a transação do programa, e não a que guarda as marcas."""
         return self.aberta
 
-    def execute(self, sql: str, valores: Any = (), /) -> sqlite3.Cursor:
-        """Executa o comando. Os que abrem e fecham uma transação viram marcas."""
-        verbo = sql.replace(";", " ").lstrip()[:9].upper()
-        if verbo.startswith("SELECT"):
-            return self.de_verdade(sql, valores)
-        if sql.startswith("PRAGMA synchronous"):
-            self.forcada = sql.endswith("FULL")
-        elif verbo.startswith("BEGIN"):
-            self._abrir()
-        elif verbo.startswith("ROLLBACK"):
-            self._desfazer()
-        elif verbo.startswith("COMMIT"):
-            self.antes_de_gravar("fazer o COMMIT")
-            self.de_verdade("RELEASE transacao")
-            self.aberta = False
-            self._gravou()
-        else:
-            return self._escrever(self.de_verdade, sql, valores)
-        return self.cursor()
+    def cursor(self, *_: Any, **__: Any) -> Any:
+        """Devolve um cursor, cujos comandos também passam por `interceptar`."""
+        return CursorSimulado(self)
 
-    def executemany(self, sql: str, valores: Iterable[Any], /) -> sqlite3.Cursor:
-        """Executa o comando para cada conjunto de valores."""
-        return self._escrever(super().executemany, sql, valores)
+    def execute(self, sql: str, valores: Any = (), /) -> Any:
+        """Executa o comando num cursor novo."""
+        return self.cursor().execute(sql, valores)
 
-    def executescript(self, sql: str, /) -> sqlite3.Cursor:
+    def executemany(self, sql: str, valores: Any, /) -> Any:
+        """Executa o comando num cursor novo, para cada conjunto de valores."""
+        return self.cursor().executemany(sql, valores)
+
+    def executescript(self, sql: str, /) -> Any:
         """Executa um comando de cada vez, porque o do sqlite3 apagaria as marcas."""
         self.commit()
         executar_comandos(self, sql)
-        return self.cursor()
 
-    def _escrever(
-        self, executar: Callable[[str, Any], sqlite3.Cursor], sql: str, valores: Any
-    ) -> sqlite3.Cursor:
-        self.ao_escrever()
-        if self.aberta:
-            return executar(sql, valores)
-        self.antes_de_gravar("gravar")
-        cursor = executar(sql, valores)
-        self._gravou()
-        return cursor
+    def interceptar(self, sql: str, valores: Any, executar: Callable[[str, Any], object]) -> None:
+        """Executa o comando. Os que abrem e fecham uma transação viram marcas."""
+        comando = sql.strip("; \n").upper()
+        if comando.startswith(("SELECT", "CREATE TABLE IF NOT EXISTS")):  # repetir não muda nada
+            executar(sql, valores)
+        elif comando.startswith("PRAGMA SYNCHRONOUS"):
+            self.forcada = comando.endswith("FULL")
+        elif comando.startswith("BEGIN"):
+            self._abrir()
+        elif comando == "ROLLBACK":
+            self._desfazer()
+        elif comando == "COMMIT":
+            self.antes_de_gravar("do COMMIT")
+            self.de_verdade("RELEASE transacao")
+            self.aberta = False
+            self._gravou()
+        elif self.aberta:
+            self.ao_escrever()
+            executar(sql, valores)
+        else:
+            self.antes_de_gravar("de uma gravação")
+            executar(sql, valores)
+            self._gravou()
 
     def _abrir(self) -> None:
         if self.aberta:
@@ -122,3 +122,19 @@ class BancoSimulado(Banco):
             self.de_verdade("SAVEPOINT disco")  # ROLLBACK TO volta à mais nova com este nome
         self.tem_o_que_perder = not self.forcada
         self.depois_de_gravar()
+
+
+class CursorSimulado(sqlite3.Cursor):
+    """Um cursor que deixa o banco ver cada comando antes de executá-lo."""
+
+    connection: BancoSimulado
+
+    def execute(self, sql: str, valores: Any = (), /) -> Any:
+        """Como no sqlite3."""
+        self.connection.interceptar(sql, valores, super().execute)
+        return self
+
+    def executemany(self, sql: str, valores: Any, /) -> Any:
+        """Como no sqlite3."""
+        self.connection.interceptar(sql, valores, super().executemany)
+        return self

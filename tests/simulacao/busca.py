@@ -15,7 +15,7 @@ class Falha(Enum):
     ENERGIA = auto()  # ele morre, e o que não foi forçado ao disco some
     SILENCIO = auto()  # no 2PC, um participante não responde, antes ou depois de agir
     ATRASO = auto()  # na saga, um serviço perde a vez para os outros
-    RECUSA = auto()  # o RabbitMQ não aceita uma publicação
+    PUBLICACAO_RECUSADA = auto()  # o RabbitMQ não aceita os eventos de um serviço
     PERDA = auto()  # o RabbitMQ perde tudo o que guardava
 
 

@@ -1,4 +1,4 @@
-"""Os pedidos das histórias. Um caso é uma lista deles, que ganham os ids p-1, p-2..."""
+"""Os pedidos das histórias. Um caso é uma lista deles, e quem não tem id ganha p-1, p-2..."""
 
 from typing import NamedTuple
 
@@ -31,8 +31,12 @@ SALDO_PARA_UM_SO = [
     Venda(novo_pedido("bruno", "livro", 2, PERTO), "concluido"),
     Venda(novo_pedido("bruno", "livro", 1, PERTO), "cancelado"),
 ]
+IDS_PARECIDOS = [
+    Venda({**novo_pedido("ana", "livro", 2, PERTO), "id": "p-10"}, "concluido"),
+    Venda({**novo_pedido("bruno", "caneca", 1, PERTO), "id": "p-1"}, "concluido"),
+]
 ULTIMOS_NOTEBOOKS = [  # só na saga: no 2PC, Ana leva os dois
     Venda(novo_pedido("carla", "notebook", 2, PERTO), "cancelado"),
     Venda(novo_pedido("ana", "notebook", 2, PERTO), "cancelado"),
 ]
-TODOS = [*CENARIO.values(), UM_VAI_E_OUTRO_VOLTA, SALDO_PARA_UM_SO]
+TODOS = [*CENARIO.values(), UM_VAI_E_OUTRO_VOLTA, SALDO_PARA_UM_SO, IDS_PARECIDOS]

@@ -1,23 +1,29 @@
-"""O que as duas lojas simuladas têm em comum: morrer, anotar os passos e julgar o fim."""
+"""O que as duas lojas simuladas têm em comum: morrer, registrar os passos e julgar o fim."""
 
-import inspect
 import sqlite3
 import traceback
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator
-from pathlib import Path
 from typing import Any, NamedTuple, NoReturn
 
 from comum.pasta import Esquemas
-from comum.raias import QUEDA, Passo
+from comum.raias import SINAL_DE_QUEDA, Passo
 from comum.veredito import Duvidas, julgar, situacao
 from simulacao.banco import BancoSimulado
 from simulacao.busca import Falha, Plano, explorar
 from simulacao.casos import Caso
+from simulacao.registro import (
+    SINAL_DE_REINICIO,
+    SINAL_DE_VEREDITO,
+    Cartao,
+    Linha,
+    Registro,
+    cartoes_dos_bancos,
+    pilha,
+    quem_chamou,
+)
 
-RETORNO, VEREDITO = "▲", "="  # os sinais de mais dois tipos de passo
 MAX_EFEITOS = 1000  # uma história que passa disto anda em círculos
-BASTIDORES = ("banco.py", "contextlib.py", "falhas.py")  # quem chama daqui só repassa a chamada
 
 
 class Morte(BaseException):
@@ -35,22 +41,6 @@ class Codigo(NamedTuple):
     carregar: Callable[[], Any]  # devolve as funções dele, a cada vez que um programa começa
 
 
-class Linha(NamedTuple):
-    """Uma linha de código."""
-
-    arquivo: str
-    numero: int
-
-
-class Registro(NamedTuple):
-    """Um passo de uma história, e como a loja ficou depois dele."""
-
-    passo: Passo
-    linha: Linha | None  # a que deu o passo
-    presos: dict[str, list[str]]  # {raia: o que ela trava, no 2PC, ou tem na fila, na saga}
-    retrato: Any  # o que a função `retratar`, de `Historia.narrar`, viu
-
-
 class Historia(NamedTuple):
     """O resultado de uma loja com um plano. erro: o que deu errado, ou "" se nada deu."""
 
@@ -58,9 +48,9 @@ class Historia(NamedTuple):
     plano: Plano
     erro: str
 
-    def narrar(self, retratar: Callable[[], Any] = lambda: None) -> list[Registro]:
-        """Repete a história, agora anotando os passos. Os bancos da loja ficam como no fim dela."""
-        self.loja.rodar(Plano(self.plano.falhas), retratar)
+    def narrar(self) -> list[Registro]:
+        """Repete a história, agora com registros. Os bancos da loja ficam como no fim dela."""
+        self.loja.rodar(Plano(self.plano.falhas), narrando=True)
         return self.loja.registros
 
 
@@ -68,23 +58,31 @@ class LojaSimulada(ABC):
     """Uma loja com um caso, pronta para contar quantas histórias a busca pedir."""
 
     raias: list[str]
+    quem: str  # a raia do programa que está rodando
+
+    # `rodar` começa cada história com estes do zero:
+    plano: Plano
+    morto: bool  # se o programa que está rodando já morreu
+    efeitos: int  # quantas coisas os programas já fizeram
+    narrando: bool  # se os passos viram registros
+    registros: list[Registro]
+    escritas: list[Linha | None]  # quem escreveu nos bancos desde o último registro
 
     def __init__(self, codigo: Codigo, caso: Caso, esquemas: Esquemas):
         self.codigo = codigo
-        self.caso = {f"p-{numero}": venda for numero, venda in enumerate(caso, 1)}
+        self.caso = {venda.pedido.get("id", f"p-{n}"): venda for n, venda in enumerate(caso, 1)}
         self.bancos = {nome: self.criar_banco(sql) for nome, sql in esquemas.items()}
-        self.quem = ""  # a raia do programa que está rodando
 
     def criar_banco(self, sql: str) -> BancoSimulado:
         """Devolve um banco em que toda gravação é um ponto de morte."""
         return BancoSimulado(sql, self._ao_escrever, self.talvez_morrer, self.depois_de_gravar)
 
-    def rodar(self, plano: Plano, retratar: Callable[[], Any] | None = None) -> Historia:
-        """Conta uma história do começo ao fim. Só anota os passos se recebe `retratar`."""
+    def rodar(self, plano: Plano, narrando: bool = False) -> Historia:
+        """Conta uma história do começo ao fim."""
         self.plano = plano
-        self.retratar = retratar
-        self.registros: list[Registro] = []
-        self.escritas: list[Linha | None] = []  # quem escreveu nos bancos desde o último passo
+        self.narrando = narrando
+        self.registros = []
+        self.escritas = []
         self.efeitos = 0
         self.morto = False
         for banco in self.bancos.values():
@@ -106,9 +104,10 @@ class LojaSimulada(ABC):
     def bancos_do_programa(self) -> Iterable[BancoSimulado]:
         """Devolve os bancos do programa que está rodando."""
 
-    @abstractmethod
-    def presos(self) -> dict[str, list[str]]:
-        """Devolve {raia: o que ela trava ou tem na fila}."""
+    def cartoes(self) -> dict[str, Cartao]:
+        """Devolve {raia: como ela está}. Cada loja acrescenta as suas travas ou as suas filas."""
+        (id, venda), *_ = self.caso.items()
+        return cartoes_dos_bancos(self.bancos, id, venda.pedido)
 
     def duvidas(self) -> Duvidas:
         """Devolve {id: quem tem uma promessa dele}. Só o 2PC tem promessas."""
@@ -127,13 +126,14 @@ class LojaSimulada(ABC):
         if self.efeitos > MAX_EFEITOS:
             raise Defeito("A história não termina, porque o código repete os mesmos passos.")
 
-    def talvez_morrer(self, o_que: str) -> None:
-        """É um ponto de morte. o_que: o que o programa ia fazer, como "publicar"."""
+    def talvez_morrer(self, dentro_da_linha: str = "") -> None:
+        """É um ponto de morte, antes da linha que chamou ou de uma parte dela, como "do COMMIT"."""
         self.contar_efeito()
         falha = self.plano.agora(Falha.MORTE, *self._energia())
         if falha:
             linha = self.linha_do_codigo(pilha())
-            quando = f"antes da linha {linha.numero} {o_que}" if linha else f"antes de {o_que}"
+            antes = f"antes {dentro_da_linha}".strip()
+            quando = f"{antes} da linha {linha.numero}" if linha else "no meio do trabalho"
             self._morrer_de(falha, quando, linha)
 
     def talvez_faltar_energia(self) -> None:
@@ -152,11 +152,11 @@ class LojaSimulada(ABC):
             if falha is Falha.ENERGIA:
                 banco.cortar_energia()
         causa = "falta energia" if falha is Falha.ENERGIA else "morre"
-        self.morrer(Passo("", self.quem, f"{causa} {quando}", sinal=QUEDA), linha)
+        self.morrer(Passo("", self.quem, f"{causa} {quando}", sinal=SINAL_DE_QUEDA), linha)
 
     def morrer(self, passo: Passo, linha: Linha | None = None) -> NoReturn:
-        """Mata o programa que está rodando e anota o passo que conta isso."""
-        self.anotar(passo, linha)
+        """Mata o programa que está rodando e registra o passo que conta isso."""
+        self.registrar_passo(passo, linha)
         self.morto = True
         raise Morte
 
@@ -166,27 +166,36 @@ class LojaSimulada(ABC):
         for banco in self.bancos_do_programa():
             banco.desconectar()
 
-    # --- anotar ---
+    # --- registrar ---
 
-    def anotar(self, passo: Passo, linha: Linha | None = None) -> None:
-        """Anota um passo. linha: a que o deu, se não é a de quem chamou."""
+    def registrar_passo(self, passo: Passo, linha: Linha | None = None) -> None:
+        """Registra um passo. linha: a que o deu, se não é a de quem chamou."""
         self.contar_efeito()
-        if self.retratar:
+        if self.narrando:
             if not passo.pedido and self.registros:  # é sobre o mesmo pedido do passo anterior
                 passo = passo._replace(pedido=self.registros[-1].passo.pedido)
             linha = linha or quem_chamou()
-            self.registros.append(Registro(passo, linha, self.presos(), self.retratar()))
+            self.registros.append(Registro(passo, linha, self.cartoes()))
             self.escritas = []
 
-    def anotar_veredito(self, podem_esperar: bool) -> None:
-        """Anota o que o veredito diz neste instante e, na nota, como estão os pedidos."""
-        if self.retratar:
+    def registrar_falha(self, texto: str) -> None:
+        """Registra algo que deu errado com o programa que está rodando, sem matá-lo."""
+        self.registrar_passo(Passo("", self.quem, texto, sinal=SINAL_DE_QUEDA))
+
+    def registrar_reinicio(self, quem: str) -> None:
+        """Registra o veredito de enquanto alguém estava fora do ar, e a volta dele."""
+        self.registrar_veredito(podem_esperar=True)
+        self.registrar_passo(Passo("", quem, f"{quem.capitalize()} volta", sinal=SINAL_DE_REINICIO))
+
+    def registrar_veredito(self, podem_esperar: bool) -> None:
+        """Registra o que o veredito diz neste instante e, na nota, como estão os pedidos."""
+        if self.narrando:
             veredito = julgar(self.bancos, self.duvidas(), podem_esperar)
             fins = "; ".join(f"{id} {situacao(self.bancos, id)}" for id in self.caso)
-            self.anotar(Passo("", "", veredito.texto, sinal=VEREDITO, nota=fins))
+            self.registrar_passo(Passo("", "", veredito.texto, sinal=SINAL_DE_VEREDITO, nota=fins))
 
     def _ao_escrever(self) -> None:
-        if self.retratar:
+        if self.narrando:
             self.escritas.append(quem_chamou())
 
     def linha_do_codigo(self, linhas: Iterable[Linha]) -> Linha | None:
@@ -197,7 +206,7 @@ class LojaSimulada(ABC):
 
     def conferir(self) -> str:
         """Devolve o que deu errado, ou "". Sem falhas, cada pedido também tem de ter o seu fim."""
-        self.anotar_veredito(podem_esperar=False)
+        self.registrar_veredito(podem_esperar=False)
         veredito = julgar(self.bancos, self.duvidas(), podem_esperar=False)
         if not veredito.tudo_certo:
             return veredito.texto.splitlines()[0]
@@ -211,32 +220,12 @@ class LojaSimulada(ABC):
         self.efeitos = 0
         niveis = reversed(list(traceback.walk_tb(excecao.__traceback__)))
         linha = self.linha_do_codigo(Linha(nivel.f_code.co_filename, n) for nivel, n in niveis)
-        onde = f"erro na linha {linha.numero}" if linha else "erro"
-        self.anotar(Passo("", self.quem, onde, sinal=QUEDA))
+        self.registrar_falha(f"erro na linha {linha.numero}" if linha else "erro")
         if isinstance(excecao, Defeito):
             return str(excecao)
         if isinstance(excecao, sqlite3.IntegrityError):
             return f"O mesmo trabalho ia ser feito duas vezes, e o banco recusou ({excecao})."
         return f"O programa parou com {type(excecao).__name__}: {excecao}"
-
-
-def pilha() -> list[Linha]:
-    """Devolve as linhas da pilha de chamadas, da mais recente até o começo da história."""
-    linhas = []
-    for nivel, numero in traceback.walk_stack(inspect.currentframe()):
-        if nivel.f_code is LojaSimulada.rodar.__code__:
-            break
-        linhas.append(Linha(nivel.f_code.co_filename, numero))
-    return linhas
-
-
-def quem_chamou() -> Linha | None:
-    """Devolve a linha do código da loja que chamou a simulação, ou None se não foi ele."""
-    for linha in pilha():
-        arquivo = Path(linha.arquivo)
-        if arquivo.parent != Path(__file__).parent and arquivo.name not in BASTIDORES:
-            return linha
-    return None
 
 
 def historias(lojas: Iterable[LojaSimulada], **limites: Any) -> Iterator[Historia]:

@@ -1,13 +1,14 @@
 """O monolito simulado. Os participantes são os de verdade, e só o log e a rede são daqui."""
 
 from collections.abc import Iterable
+from itertools import chain
 from pathlib import Path
 
 import pedidos
 from app import ESQUEMAS, PARTICIPANTES, duvidas_de, participantes_de
 from comum.opcoes import Queda
 from comum.pedido import Pedido
-from comum.raias import QUEDA, Passo
+from comum.raias import SINAL_DE_QUEDA, Passo
 from comum.veredito import Duvidas, situacao
 from duas_fases import coordenador
 from duas_fases.diagrama import COORDENADOR
@@ -16,15 +17,19 @@ from duas_fases.participante import SemResposta
 from simulacao.banco import BancoSimulado
 from simulacao.busca import Falha
 from simulacao.casos import Caso
-from simulacao.historia import RETORNO, Codigo, LojaSimulada, Morte
+from simulacao.historia import Codigo, Defeito, LojaSimulada, Morte
+from simulacao.registro import Cartao
 
-DA_LOJA = Codigo(coordenador.__file__, lambda: coordenador)
+CODIGO_REAL = Codigo(coordenador.__file__, lambda: coordenador)
 
 
 class Loja2PC(LojaSimulada):
     """codigo: tem `conduzir` e `recuperar`. queda e cair_em: como --falha e --cair-em."""
 
     raias = [COORDENADOR, *PARTICIPANTES]
+    quem = COORDENADOR
+    a_conduzir: list[Pedido]  # os pedidos que ainda não chegaram ao coordenador
+    vistos_concluidos: list[str]  # os ids dos que o cliente viu concluídos
 
     def __init__(
         self, codigo: Codigo, caso: Caso, queda: Queda | None = None, cair_em: int | None = None
@@ -32,35 +37,31 @@ class Loja2PC(LojaSimulada):
         super().__init__(codigo, caso, ESQUEMAS)
         self.queda = queda
         self.cair_em = cair_em
-        self.quem = COORDENADOR
         self.log: list[str] = []
 
     def trabalhar(self) -> None:
         """Roda o programa, e roda de novo enquanto a execução anterior teve alguma falha."""
         self.a_conduzir = [pedidos.criar(id, venda.pedido) for id, venda in self.caso.items()]
         self.log.clear()
-        self.vistos_concluidos: list[str] = []
+        self.vistos_concluidos = []
         rede = RedeSimulada(self, self.queda, self.cair_em)
         while self._executar_com_falha(rede):
-            self.anotar_veredito(podem_esperar=True)
-            quem = rede.fora_do_ar or COORDENADOR
-            self.anotar(Passo("", quem, f"{quem.capitalize()} volta", sinal=RETORNO))
+            self.registrar_reinicio(rede.fora_do_ar or COORDENADOR)
             rede = RedeSimulada(self, queda=None, cair_em=None)
 
     def _executar_com_falha(self, rede: "RedeSimulada") -> bool:
         """Roda o programa uma vez e diz se houve uma falha, que pede outra recuperação."""
+        falhou = True
         try:
             self.executar(rede)
             self.talvez_faltar_energia()
+            falhou = rede.houve_silencio or bool(rede.fora_do_ar)
         except SemResposta:
-            self.anotar(Passo("", COORDENADOR, "termina com SemResposta", sinal=QUEDA))
+            self.registrar_falha("termina com SemResposta")
         except Morte:
             pass
-        else:
-            return rede.houve_silencio or bool(rede.fora_do_ar)
-        finally:
-            self.enterrar()
-        return True
+        self.enterrar()
+        return falhou
 
     def executar(self, rede: Rede) -> None:
         """Faz o que app.py faz. Tudo aqui é novo, porque as variáveis morrem com o programa."""
@@ -68,9 +69,9 @@ class Loja2PC(LojaSimulada):
         participantes = self.participantes_na(rede)
         log = LogSimulado(self, rede)
         funcoes.recuperar(list(participantes), log)
-        rede.passos = 0
+        rede.comecar_pedidos(sem_desenho=False)
         while self.a_conduzir:
-            pedido: Pedido = self.a_conduzir.pop(0)
+            pedido = self.a_conduzir.pop(0)
             funcoes.conduzir(pedido, list(participantes), log)
             if situacao(self.bancos, pedido["id"]) == "concluido":
                 self.vistos_concluidos.append(pedido["id"])
@@ -94,12 +95,16 @@ class Loja2PC(LojaSimulada):
         """Devolve {id: quem tem uma promessa dele}."""
         return duvidas_de(self.bancos)
 
-    def presos(self) -> dict[str, list[str]]:
-        """Devolve {participante: o que ele trava}."""
-        return {
-            quem.nome: [recurso for travados in quem.travas().values() for recurso in travados]
-            for quem in participantes_de(self.bancos)
+    def cartoes(self) -> dict[str, Cartao]:
+        """Acrescenta o log e as travas."""
+        cartoes = {
+            COORDENADOR: Cartao(", ".join(self.log) or "nada", "no log"),
+            **super().cartoes(),
         }
+        for quem in participantes_de(self.bancos):
+            travas = tuple(chain.from_iterable(quem.travas().values()))
+            cartoes[quem.nome] = cartoes[quem.nome]._replace(travas=travas)
+        return cartoes
 
 
 class RedeSimulada(Rede):
@@ -111,11 +116,15 @@ class RedeSimulada(Rede):
         self.houve_silencio = False
 
     def acompanhar(self, passo: Passo) -> None:
-        """Anota o passo. Se o participante escreveu algo, a linha é a da última escrita dele."""
+        """Registra o passo. Se o participante escreveu algo, a linha é a da última escrita dele."""
+        if not isinstance(passo.pedido, str):
+            raise Defeito('Essa chamada recebe o id, como pedido["id"], e não o pedido inteiro.')
         escritas = self.loja.escritas
-        self.loja.anotar(passo, escritas[-1] if escritas else None)
+        self.loja.registrar_passo(passo, escritas[-1] if escritas else None)
         if passo.numero == self.cair_em:
-            self.loja.morrer(Passo(passo.pedido, COORDENADOR, "Coordenador morre", sinal=QUEDA))
+            self.loja.morrer(
+                Passo(passo.pedido, COORDENADOR, "Coordenador morre", sinal=SINAL_DE_QUEDA)
+            )
 
     def responde(self, quem: str) -> bool:
         """É um ponto de falha, antes e depois de o participante agir."""
@@ -135,7 +144,7 @@ class LogSimulado(LogComPassos):
 
     def forcar(self, linha: str) -> None:
         """É um ponto de morte, como toda gravação."""
-        self.loja.talvez_morrer("gravar")
+        self.loja.talvez_morrer()
         self.loja.log += f"{linha}".splitlines()
 
     def linhas(self) -> list[str]:

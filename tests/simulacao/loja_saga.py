@@ -5,22 +5,21 @@ from importlib import import_module
 
 from comum.opcoes import Queda
 from comum.pasta import Esquemas
-from comum.raias import QUEDA, Passo, passo_de_queda
-from orquestracao import ESQUEMAS
+from comum.raias import Passo, passo_de_queda
 from saga import servico as modulo_do_servico
 from saga.coreografia import EVENTOS, SERVICOS, Evento
 from saga.diagrama import passos_de
-from saga.servico import Servico
-from saga.validacao import conferir_servico
+from saga.servico import RESPOSTAS, Servico
 from servico_pedidos import abrir_sagas, registrar
 from simulacao.banco import BancoSimulado
 from simulacao.busca import Falha, Plano
 from simulacao.casos import Caso
-from simulacao.historia import RETORNO, Codigo, Defeito, LojaSimulada, Morte
+from simulacao.historia import Codigo, Defeito, LojaSimulada, Morte
+from simulacao.registro import SINAL_INTERNO, Cartao
 
-DA_LOJA = Codigo(modulo_do_servico.__file__, lambda: Servico)
+CODIGO_REAL = Codigo(modulo_do_servico.__file__, lambda: Servico)
 OUVE = {nome: import_module(f"servico_{nome}").OUVE for nome in SERVICOS}
-INTERNO = "·"  # o sinal de um passo que o terminal de verdade não desenha
+ESQUEMAS = {nome: import_module(f"servico_{nome}").TABELAS + RESPOSTAS for nome in SERVICOS}
 
 
 class PublicacaoRecusada(Exception):
@@ -31,6 +30,12 @@ class LojaSaga(LojaSimulada):
     """codigo: tem `processar_lote` e `responder`. queda: como --falha."""
 
     raias = SERVICOS
+
+    # `abrir_a_loja` começa cada história com estes do zero:
+    servicos: dict[str, "ServicoSimulado"]
+    prioridade: list[str]  # de quem tem trabalho, a vez é do primeiro desta lista
+    sagas_abertas: bool  # se Pedidos já publicou os pendentes, nesta conexão
+    queda_por_vir: Queda | None  # a de --falha, que só acontece uma vez
     fora_do_ar: str  # quem caiu por --falha e ainda não voltou
 
     def __init__(
@@ -38,17 +43,15 @@ class LojaSaga(LojaSimulada):
     ):
         super().__init__(codigo, caso, esquemas)
         self.queda = queda
-        for nome in SERVICOS:
-            conferir_servico(nome, OUVE[nome])
+        self.filas = {nome: FilaSimulada(self, nome) for nome in SERVICOS}
 
     def trabalhar(self) -> None:
         """Dá a vez a um serviço depois do outro. Quem caiu por --falha volta quando todos param."""
         self.abrir_a_loja()
         self._dar_a_vez_a_todos()
         if self.fora_do_ar:
-            self.anotar_veredito(podem_esperar=True)
-            quem, self.fora_do_ar = self.fora_do_ar, ""
-            self.anotar(Passo("", quem, f"{quem.capitalize()} volta", sinal=RETORNO))
+            self.registrar_reinicio(self.fora_do_ar)
+            self.fora_do_ar = ""
             self._dar_a_vez_a_todos()
 
     def abrir_a_loja(self) -> None:
@@ -59,12 +62,12 @@ class LojaSaga(LojaSimulada):
         self.prioridade = list(SERVICOS)
         self.queda_por_vir = self.queda
         self.fora_do_ar = ""
-        self.sagas_abertas = False  # se Pedidos já publicou os pendentes, nesta conexão
-        plano, self.plano = self.plano, Plano()
+        self.sagas_abertas = False
+        plano, self.plano = self.plano, Plano()  # um plano vazio, só enquanto os pedidos entram
         registrar(self.servicos["pedidos"], [venda.pedido for venda in self.caso.values()])
         self.plano = plano
         for id in self.caso:
-            self.anotar_trabalho(Passo(id, "pedidos", "criar", sinal=INTERNO))
+            self.registrar_trabalho(Passo(id, "pedidos", "criar", sinal=SINAL_INTERNO))
 
     def _dar_a_vez_a_todos(self) -> None:
         while candidatos := [nome for nome in self.prioridade if self._tem_trabalho(nome)]:
@@ -78,7 +81,7 @@ class LojaSaga(LojaSimulada):
             elif falha is Falha.PERDA:
                 self.filas = {nome: FilaSimulada(self, nome) for nome in SERVICOS}
                 self.sagas_abertas = False
-                self.anotar(Passo("", self.quem, "o RabbitMQ perde tudo", sinal=QUEDA))
+                self.registrar_falha("o RabbitMQ perde tudo")
             else:
                 self._dar_a_vez(self.servicos[self.quem], self.filas[self.quem])
 
@@ -112,20 +115,20 @@ class LojaSaga(LojaSimulada):
         """Faz o papel do exchange: copia o evento para a fila de cada ouvinte."""
         for ouvinte in EVENTOS[evento.tipo].ouvintes:
             self.filas[ouvinte].esperando.append(evento)
-        if self.retratar:
+        if self.narrando:
             for passo in passos_de(evento):
-                self.anotar(passo)
+                self.registrar_passo(passo)
 
     def depois_de_gravar(self) -> None:
         """O que o serviço fez só vira um passo quando é gravado."""
         servico = self.servicos[self.quem]
         for passo in servico.sem_gravar.values():
-            self.anotar_trabalho(passo)
+            self.registrar_trabalho(passo)
         servico.sem_gravar.clear()
 
-    def anotar_trabalho(self, passo: Passo) -> None:
-        """Anota o passo com a linha da primeira escrita, que é a da função de negócio."""
-        self.anotar(passo, self.escritas[0] if self.escritas else None)
+    def registrar_trabalho(self, passo: Passo) -> None:
+        """Registra o passo com a linha da primeira escrita, que é a da função de negócio."""
+        self.registrar_passo(passo, self.escritas[0] if self.escritas else None)
 
     def conferir(self) -> str:
         """Além do veredito, confere que nenhum evento ficou na fila."""
@@ -139,12 +142,13 @@ class LojaSaga(LojaSimulada):
         """Cada serviço é um programa, com um banco só."""
         return [self.bancos[self.quem]]
 
-    def presos(self) -> dict[str, list[str]]:
-        """Devolve {serviço: os eventos que a fila dele guarda, entregues ou não}."""
-        return {
-            nome: [evento.tipo for evento in fila.sem_ack + fila.esperando]
-            for nome, fila in self.filas.items()
-        }
+    def cartoes(self) -> dict[str, Cartao]:
+        """Acrescenta as filas."""
+        cartoes = super().cartoes()
+        for nome, fila in self.filas.items():
+            tipos = tuple(evento.tipo for evento in fila.sem_ack + fila.esperando)
+            cartoes[nome] = cartoes[nome]._replace(fila=tipos)
+        return cartoes
 
 
 class ServicoSimulado(Servico):
@@ -165,7 +169,7 @@ class ServicoSimulado(Servico):
         """Age de verdade e lembra que falta gravar."""
         resposta = super().agir(evento)
         funcao = getattr(self.ouve[evento.tipo], "__name__", "agir")
-        self.sem_gravar[resposta.id] = Passo(evento.id_do_pedido, self.nome, funcao, sinal=INTERNO)
+        self.sem_gravar[resposta.id] = passo_interno(evento, self.nome, funcao)
         if not self.banco.in_transaction:
             self.loja.depois_de_gravar()
         return resposta
@@ -174,7 +178,7 @@ class ServicoSimulado(Servico):
         """Consulta de verdade e, se acha, faz disso um passo."""
         resposta = super().anotada(causa)
         if resposta:
-            self.loja.anotar(Passo(resposta.id_do_pedido, self.nome, "já anotado", sinal=INTERNO))
+            self.loja.registrar_passo(passo_interno(resposta, self.nome, "já anotado"))
         return resposta
 
 
@@ -197,16 +201,16 @@ class FilaSimulada:
             publicado = self.esperando.pop(0)
             eventos.append(Evento(publicado.id, publicado.corpo, delivery_tag=self.entregas))
             self.sem_ack.append(eventos[-1])
-            self._anotar(publicado, f"recebe {publicado.tipo}")
+            self._registrar(publicado, f"recebe {publicado.tipo}")
         self._talvez_cair("antes-de-gravar")
         return eventos
 
     def publicar(self, eventos: list[Evento]) -> None:
         """É um ponto de morte, e o RabbitMQ também pode recusar."""
         self._talvez_cair("antes-de-responder")
-        self.loja.talvez_morrer("publicar")
-        if eventos and self.loja.plano.agora(Falha.RECUSA):
-            self.loja.anotar(Passo("", self.nome, "o RabbitMQ recusa a publicação", sinal=QUEDA))
+        self.loja.talvez_morrer()
+        if eventos and self.loja.plano.agora(Falha.PUBLICACAO_RECUSADA):
+            self.loja.registrar_falha("o RabbitMQ recusa a publicação")
             raise PublicacaoRecusada
         for evento in eventos:
             if evento.id in self.loja.servicos[self.nome].sem_gravar:
@@ -219,18 +223,23 @@ class FilaSimulada:
     def ack(self, eventos: list[Evento]) -> None:
         """É um ponto de morte. Como no RabbitMQ, o ack do último vale para os anteriores."""
         self._talvez_cair("depois-de-responder")
-        self.loja.talvez_morrer("dar o ack")
+        self.loja.talvez_morrer()
         ultimo = eventos[-1]
         if ultimo.delivery_tag not in [evento.delivery_tag for evento in self.sem_ack]:
             raise Defeito(f"A fila não esperava o ack de {ultimo.id}, e o RabbitMQ fecha o canal.")
         self.sem_ack = [outro for outro in self.sem_ack if outro.delivery_tag > ultimo.delivery_tag]
-        self._anotar(ultimo, "ack")
+        self._registrar(ultimo, "ack")
 
-    def _anotar(self, evento: Evento, texto: str) -> None:
-        self.loja.anotar(Passo(evento.id_do_pedido, self.nome, texto, sinal=INTERNO))
+    def _registrar(self, evento: Evento, texto: str) -> None:
+        self.loja.registrar_passo(passo_interno(evento, self.nome, texto))
 
     def _talvez_cair(self, quando: str) -> None:
         if self.loja.queda_por_vir == (self.nome, quando):
             self.loja.queda_por_vir = None
             self.loja.fora_do_ar = self.nome
             self.loja.morrer(passo_de_queda("", self.nome, quando))
+
+
+def passo_interno(evento: Evento, servico: str, texto: str) -> Passo:
+    """Devolve o passo de algo que o serviço faz com o evento, sem falar com ninguém."""
+    return Passo(evento.id_do_pedido, servico, texto, sinal=SINAL_INTERNO)

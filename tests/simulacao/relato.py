@@ -2,13 +2,12 @@
 
 import textwrap
 
-from comum.raias import PONTO, QUEDA, Passo, Raias
+from comum.raias import SINAL_COMUM, SINAL_DE_QUEDA, Passo, Raias
 from comum.terminal import LARGURA, reais
 from comum.veredito import Bancos, situacao, unidades
 from simulacao.casos import Venda
-from simulacao.historia import VEREDITO, Historia, Registro
-from simulacao.loja_2pc import Loja2PC
-from simulacao.loja_saga import INTERNO
+from simulacao.historia import Historia
+from simulacao.registro import SINAL_DE_VEREDITO, SINAL_INTERNO, Registro
 
 MAX_PASSOS = 40  # de uma história que não termina, bastam o começo e o último passo
 
@@ -18,9 +17,9 @@ def contar(historia: Historia) -> str:
     loja = historia.loja
     raias = Raias(loja.raias)
     linhas = [raias.cabecalho()]
-    for passo, _, presos, _ in _essenciais(historia.narrar()):
-        travadas = [nome for nome in presos if presos[nome] and isinstance(loja, Loja2PC)]
-        sinal = PONTO if passo.sinal == INTERNO else passo.sinal
+    for passo, _, cartoes in _essenciais(historia.narrar()):
+        travadas = [nome for nome, cartao in cartoes.items() if cartao.travas]
+        sinal = SINAL_COMUM if passo.sinal == SINAL_INTERNO else passo.sinal
         linhas.append(raias.linha(passo._replace(numero=0, sinal=sinal), travadas))
     frases = []
     for id, venda in loja.caso.items():
@@ -38,12 +37,14 @@ def dizer_venda(venda: Venda) -> str:
 
 def _essenciais(registros: list[Registro]) -> list[Registro]:
     """Tira o que se subentende. Dos passos internos de um serviço, só ficam os de quem falhou."""
-    falharam = {registro.passo.de for registro in registros if registro.passo.sinal == QUEDA}
+    falharam = {
+        registro.passo.de for registro in registros if registro.passo.sinal == SINAL_DE_QUEDA
+    }
 
     def aparece(passo: Passo) -> bool:
-        if passo.sinal == INTERNO:
+        if passo.sinal == SINAL_INTERNO:
             return passo.de in falharam
-        return passo.sinal != VEREDITO and passo.texto not in ("preparar", "feito")
+        return passo.sinal != SINAL_DE_VEREDITO and passo.texto not in ("preparar", "feito")
 
     ficam = [registro for registro in registros if aparece(registro.passo)]
     del ficam[MAX_PASSOS:-1]

@@ -5,7 +5,7 @@ Um arquivo de aluno é um dos dois abaixo, seguido de uma função que toma o lu
 
 import pytest
 
-from simulacao.aluno import VARIAVEIS_MORREM, corrigir
+from simulacao.correcao import VARIAVEIS_MORREM, corrigir
 from simulacao.loja_2pc import Loja2PC
 from simulacao.loja_saga import LojaSaga
 
@@ -48,7 +48,9 @@ def tratar(servico, fila, eventos):
 def processar_lote(servico, fila): tratar(servico, fila, fila.receber())
 """
 
-# Em cada texto, a primeira linha diz o engano e o que a mensagem para o aluno deve ter.
+LINHAS_DO_2PC, LINHAS_DA_SAGA = BASE_DO_2PC.count("\n"), BASE_DA_SAGA.count("\n")
+
+# Cada trecho começa com "# o engano: o que a mensagem para o aluno deve ter".
 ENGANOS_DO_2PC = f"""
 # a decisão numa variável: {VARIAVEIS_MORREM}
 memoria = set()
@@ -76,6 +78,15 @@ def votar(pedido, todos):
 # uma decisão para todas as dúvidas: p-2 foi concluído
 def decidiu(id, duvidas, log): return any(map(log.decidiu, duvidas))
 
+# olhar só a última linha do log: atomicidade FALHA
+def decidiu(id, duvidas, log): return [id + " CONFIRMAR"] == log.linhas()[-1:]
+
+# confundir p-1 com p-10: p-1 foi concluído
+def decidiu(id, duvidas, log): return id in str(log.linhas())
+
+# o pedido no lugar do id: recebe o id
+def votar(pedido, todos): todos[0].confirmar(pedido)
+
 # cancelar tudo: deveria ter ficado concluido
 def confirmar(id, todos): abortar(id, todos)
 
@@ -85,11 +96,11 @@ def conduzir(pedido, todos, log, original=conduzir):
     if not any(p.promessas() for p in todos): log.forcar(pedido["id"])
 def decidiu(id, duvidas, log): return log.decidiu(id) and id not in log.linhas()
 
-# mensagens sem fim: erro na linha 25
+# mensagens sem fim: erro na linha {LINHAS_DO_2PC + 3}
 def confirmar(id, todos):
     while True: todos[0].confirmar(id)
 
-# um except sem nome: minha.py, linha 26
+# um except sem nome: minha.py, linha {LINHAS_DO_2PC + 4}
 def votar(pedido, todos):
     try: [p.preparar(pedido) for p in todos]
     except: raise Recusa
@@ -116,7 +127,8 @@ def gravar(servico, eventos):
     for evento in eventos:
         if not anotada(servico, evento):
             with transacao(servico.banco): resposta = servico.agir(evento)
-            anotar(servico, evento, resposta)
+            linha = evento.id, resposta.id, resposta.corpo
+            servico.banco.cursor().execute("INSERT INTO respostas VALUES (?, ?, ?)", linha)
     return [anotada(servico, evento) for evento in eventos]
 
 # anotar numa variável: {VARIAVEIS_MORREM}
@@ -142,10 +154,10 @@ def processar_lote(servico, fila): tratar(servico, fila, fila.receber()[-1:])
 # não esperar pelo disco: falta energia
 def gravar(servico, eventos, original=gravar): return original(servico, eventos, forcada=False)
 
-# um erro de sintaxe: minha.py, linha 16
+# um erro de sintaxe: minha.py, linha {LINHAS_DA_SAGA + 2}
 def responder(servico evento): pass
 
-# uma exceção: erro na linha 16
+# uma exceção: erro na linha {LINHAS_DA_SAGA + 2}
 def anotada(servico, evento): return servico.anotadas[evento.id]
 """
 VARIANTES_DO_2PC = """
@@ -200,7 +212,7 @@ def arquivos(do_2pc, da_saga):
 
 def corrigir_texto(texto, loja, pasta):
     (pasta / "minha.py").write_text(texto, "utf-8")
-    return corrigir(pasta / "minha.py", loja, principal="")
+    return corrigir(pasta / "minha.py", loja)
 
 
 @pytest.mark.parametrize("texto, loja, esperado", list(arquivos(ENGANOS_DO_2PC, ENGANOS_DA_SAGA)))

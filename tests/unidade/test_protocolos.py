@@ -10,12 +10,11 @@ from comum.veredito import estado_em_json, situacao
 from simulacao import loja_2pc, loja_saga
 from simulacao.busca import Plano
 from simulacao.casos import CENARIO, PERTO, SALDO_PARA_UM_SO, UM_VAI_E_OUTRO_VOLTA, Venda
-from simulacao.historia import VEREDITO
-from simulacao.prova import exigir_que_de_certo
-from simulacao.retrato import retratar
+from simulacao.correcao import exigir_que_de_certo
+from simulacao.registro import SINAL_DE_VEREDITO
 
-DO_2PC = partial(loja_2pc.Loja2PC, loja_2pc.DA_LOJA)
-DA_SAGA = partial(loja_saga.LojaSaga, loja_saga.DA_LOJA)
+DO_2PC = partial(loja_2pc.Loja2PC, loja_2pc.CODIGO_REAL)
+DA_SAGA = partial(loja_saga.LojaSaga, loja_saga.CODIGO_REAL)
 nas_duas = pytest.mark.parametrize("criar_loja", [DO_2PC, DA_SAGA], ids=["2pc", "saga"])
 
 
@@ -63,16 +62,18 @@ def test_o_mesmo_pedido_deixa_as_duas_lojas_no_mesmo_estado(pedido, fim):
 def test_quem_caiu_depois_do_sim_nao_obedece_a_um_abortar():
     loja = DO_2PC(CENARIO["envio-recusado"], Queda("pagamentos", "depois-de-responder"))
     registros = loja.rodar(Plano()).narrar()
-    antes, depois = [r.presos["pagamentos"] for r in registros if r.passo.sinal == VEREDITO]
-    assert (antes, depois) == (["carla"], [])
+    antes, depois = [
+        r.cartoes["pagamentos"].travas for r in registros if r.passo.sinal == SINAL_DE_VEREDITO
+    ]
+    assert (antes, depois) == (("carla",), ())
 
 
 @pytest.mark.parametrize("cenario", CENARIO)
 def test_quando_pedidos_mostra_o_fim_no_2pc_ninguem_mais_tem_travas(cenario):
     loja = DO_2PC(CENARIO[cenario])
-    for registro in loja.rodar(Plano()).narrar(partial(retratar, loja)):
-        if registro.retrato["pedidos"].texto != "pendente":
-            assert not any(registro.presos.values())
+    for registro in loja.rodar(Plano()).narrar():
+        if registro.cartoes["pedidos"].guarda != "pendente":
+            assert not any(cartao.travas for cartao in registro.cartoes.values())
 
 
 def test_uma_compensacao_nao_devolve_o_que_o_pedido_nao_tirou():

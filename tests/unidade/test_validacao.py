@@ -17,8 +17,8 @@ PEDIDO = {**COMPRA, "id": "p-1", "total": 5000, "motivo": None}
 @pytest.mark.parametrize(
     "campos, citado",
     [
-        ({"id": "p 1"}, "id"),
-        ({"id": "p" * 65}, "id"),
+        ({"id": "p 1"}, "^id:"),
+        ({"id": "p" * 65}, "^id:"),
         ({"cliente": ""}, "cliente"),
         ({"cliente": "\033[2J"}, "cliente"),
         ({"cep": 13101000}, "cep"),

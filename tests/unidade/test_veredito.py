@@ -5,13 +5,13 @@ import pytest
 from comum.veredito import julgar, mostrar_pedidos
 from simulacao.busca import Plano
 from simulacao.casos import CENARIO
-from simulacao.loja_2pc import DA_LOJA, Loja2PC
+from simulacao.loja_2pc import CODIGO_REAL, Loja2PC
 
 
 @pytest.fixture
 def bancos():
     """Os bancos depois de Ana comprar 2 livros."""
-    loja = Loja2PC(DA_LOJA, CENARIO["sucesso"])
+    loja = Loja2PC(CODIGO_REAL, CENARIO["sucesso"])
     loja.rodar(Plano())
     return loja.bancos
 

@@ -1,0 +1,104 @@
+"""O que os testes e os exercícios pedem à busca: uma história que dá errado, se houver."""
+
+import ast
+import io
+import logging
+import sys
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, redirect_stderr, redirect_stdout
+from pathlib import Path
+from types import ModuleType
+from unittest.mock import patch
+
+import pytest
+
+from simulacao.busca import Falha
+from simulacao.casos import CENARIO, TODOS, UM_VAI_E_OUTRO_VOLTA
+from simulacao.historia import Codigo, LojaSimulada, contraexemplo
+from simulacao.loja_2pc import Loja2PC
+from simulacao.loja_saga import LojaSaga
+from simulacao.relato import contar
+
+# Todos os casos são tentados com uma falha. Com duas, que demoram mais, só estes.
+COM_DUAS_FALHAS = {
+    Loja2PC: [*CENARIO.values(), UM_VAI_E_OUTRO_VOLTA],
+    LojaSaga: [*CENARIO.values()],
+}
+VARIAVEIS_MORREM = "Lembre que as variáveis morrem com o programa. Só fica o que foi gravado."
+ENERGIA_APAGA = "Sem energia, some o que não foi forçado ao disco, como um confirmar recente."
+
+
+def exigir_que_de_certo(lojas: Iterable[LojaSimulada], max_falhas: int) -> None:
+    """Faz o teste falhar, com a história como mensagem, se alguma destas lojas pode dar errado."""
+    if historia := contraexemplo(lojas, max_falhas=max_falhas):
+        pytest.fail(contar(historia), pytrace=False)
+
+
+def corrigir(arquivo: Path, loja: type[Loja2PC | LojaSaga]) -> str:
+    """Devolve o que há de errado com o arquivo de um aluno, ou ""."""
+    try:
+        arvore = ast.parse(arquivo.read_bytes(), str(arquivo))
+        codigo = carregar(arquivo, arvore)
+    except SyntaxError as erro:
+        return f"{arquivo.name}, linha {erro.lineno or 1}: {erro.msg}"
+    with _sem_pausas():
+        with redirect_stdout(io.StringIO()), redirect_stderr(io.StringIO()):
+            com_uma = contraexemplo((loja(codigo, caso) for caso in TODOS), max_falhas=1)
+            historia = com_uma or contraexemplo(
+                loja(codigo, caso) for caso in COM_DUAS_FALHAS[loja]
+            )
+        if not historia:
+            return ""
+        relato = contar(historia)  # só agora os `print` do aluno aparecem
+    falhas = historia.plano.falhas.values()
+    if Falha.ENERGIA in falhas:
+        relato += f"\n{ENERGIA_APAGA}"
+    if Falha.MORTE in falhas and _guarda_em_variavel(arvore):
+        relato += f"\n{VARIAVEIS_MORREM}"
+    return f"{arquivo.name} dá errado nesta história:\n{relato}"
+
+
+def carregar(arquivo: Path, arvore: ast.Module) -> Codigo:
+    """Devolve o código do arquivo. Levanta SyntaxError se ele não tem como ser simulado."""
+    for no in ast.walk(arvore):
+        if isinstance(no, ast.ExceptHandler) and _pega_tudo(no):
+            conselho = "este except seguraria até um kill -9. Diga qual exceção você quer pegar"
+            raise SyntaxError(conselho, (str(arquivo), no.lineno, 0, ""))
+        if isinstance(no, ast.FunctionDef) and _falta_escrever(no):
+            conselho = f"escreva a função {no.name}. O começo do arquivo diz o que ela pode usar"
+            raise SyntaxError(conselho, (str(arquivo), no.lineno, 0, ""))
+    compilado = compile(arvore, str(arquivo), "exec")
+
+    def executar_o_arquivo() -> ModuleType:
+        modulo = sys.modules[arquivo.stem] = ModuleType(arquivo.stem)  # um dataclass o procura ali
+        exec(compilado, vars(modulo))
+        return modulo
+
+    return Codigo(str(arquivo), executar_o_arquivo)
+
+
+def _pega_tudo(tratador: ast.ExceptHandler) -> bool:
+    return not tratador.type or "BaseException" in ast.unparse(tratador.type)
+
+
+def _falta_escrever(funcao: ast.FunctionDef) -> bool:
+    so_a_docstring = len(funcao.body) == 1 and ast.get_docstring(funcao) is not None
+    return so_a_docstring and funcao.name in ("conduzir", "processar_lote")
+
+
+def _guarda_em_variavel(arvore: ast.Module) -> bool:
+    """Diz se o arquivo tem uma variável global ou põe algo no atributo de um objeto."""
+    atributos = (no for no in ast.walk(arvore) if isinstance(no, ast.Attribute))
+    tem_global = any(isinstance(no, (ast.Assign, ast.AnnAssign)) for no in arvore.body)
+    return tem_global or any(isinstance(no.ctx, ast.Store) for no in atributos)
+
+
+@contextmanager
+def _sem_pausas() -> Iterator[None]:
+    """O arquivo roda milhares de vezes, então ele não dorme nem acumula saídas do `logging`."""
+    with patch("time.sleep", _ignorar), patch.object(logging.Logger, "addHandler", _ignorar):
+        yield
+
+
+def _ignorar(*_: object) -> None:
+    pass
