@@ -158,6 +158,7 @@ class Lancador:
             cwd=RAIZ,
             stdin=subprocess.PIPE if com_pipe else None,
             bufsize=0,
+            close_fds=com_pipe,  # sem o pipe, ele herda o que --arquivo talvez precise ler
             env={**os.environ, "DO_LANCADOR": "sim" if com_pipe else "", "PYTHONUNBUFFERED": "1"},
             start_new_session=com_pipe,  # o Ctrl-C do terminal só chega ao lançador
             creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),  # idem, no Windows

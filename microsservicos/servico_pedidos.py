@@ -65,7 +65,7 @@ OUVE = {
 }
 
 
-def registrar(servico: Servico, pedidos_novos: list[PedidoNovo]) -> None:
+def gravar_pedidos(servico: Servico, pedidos_novos: list[PedidoNovo]) -> None:
     """Grava cada pedido junto com o seu pedido.criado, que `abrir_sagas` publica depois.
 
     Todo pedido entra na loja por aqui. Um id que já existe não muda nada.
@@ -101,7 +101,7 @@ def ler_opcoes() -> Namespace:
     parser.aceitar_pedidos()
     parser.aceitar_passo()
     parser.aceitar_modos({"--sem-pedido": "só ouve", "--so-enviar": "só grava o pedido e termina"})
-    parser.set_defaults(falha=None)  # Pedidos é a porta da loja e não tem --falha
+    parser.set_defaults(momento_da_falha=None)  # Pedidos é a porta da loja e não tem --falha
     return parser.ler(incompativeis={"--sem-pedido": DE_PEDIDO, "--so-enviar": ["--passo"]})
 
 
@@ -112,7 +112,7 @@ def main() -> None:
     pedidos_novos = [] if opcoes.sem_pedido else ler_pedidos(opcoes)
     enter = ouvir_entrada(opcoes.passo)
     if opcoes.so_enviar:
-        registrar(abrir_servico("pedidos", TABELAS, OUVE, opcoes.dados), pedidos_novos)
+        gravar_pedidos(abrir_servico("pedidos", TABELAS, OUVE, opcoes.dados), pedidos_novos)
         return
 
     from mensageria.conexao import ler_enderecos  # só aqui o serviço precisa do pika
@@ -120,7 +120,7 @@ def main() -> None:
 
     enderecos = ler_enderecos()
     servico = abrir_servico("pedidos", TABELAS, OUVE, opcoes.dados)
-    registrar(servico, pedidos_novos)
+    gravar_pedidos(servico, pedidos_novos)
     servir(servico, enderecos, opcoes, enter, abrir_sagas)
 
 

@@ -19,7 +19,7 @@ from mensageria.conexao import ler_enderecos
 from programas import LANCADOR, MONOLITO, PRAZO, Maquina, Programa, esperar, sucessos
 from saga.ambiente import abrir_servico
 from saga.coreografia import SERVICOS
-from servico_pedidos import OUVE, TABELAS, registrar
+from servico_pedidos import OUVE, TABELAS, gravar_pedidos
 
 
 def main() -> None:
@@ -58,7 +58,7 @@ def medir_saga(maquina: Maquina, pedidos: int) -> float:
     porta = abrir_servico("pedidos", TABELAS, OUVE, maquina.dados)
     inicio = time.perf_counter()
     with closing(porta.banco):
-        registrar(porta, [novo_pedido(*CENARIOS["sucesso"])] * pedidos)
+        gravar_pedidos(porta, [novo_pedido(*CENARIOS["sucesso"])] * pedidos)
     maquina.esperar_fim(PRAZO + pedidos)
     segundos = time.perf_counter() - inicio
     lancador.digitar("veredito")

@@ -127,10 +127,12 @@ def _do_cenario(nome: str, opcoes: Namespace) -> PedidoNovo:
 def _ler_arquivo(nome: str) -> list[PedidoNovo]:
     try:
         conteudo = sys.stdin.buffer.read() if nome == "-" else Path(nome).read_bytes()
+        # O Bloco de Notas e o PowerShell gravam em UTF-8 ou em UTF-16 e dizem qual no começo.
+        texto = conteudo.decode(json.detect_encoding(conteudo))
     except OSError as erro:
         sair_com_erro(f"--arquivo: {erro}")
-    # O Bloco de Notas e o PowerShell gravam em UTF-8 ou em UTF-16 e dizem qual no começo.
-    texto = conteudo.decode(json.detect_encoding(conteudo), "backslashreplace")
+    except UnicodeDecodeError:
+        sair_com_erro(f"--arquivo: não entendi os acentos de {nome}. Salve-o em UTF-8")
     if not texto.strip():
         sair_com_erro(f"--arquivo: {nome} não tem nenhum pedido. Escreva um em cada linha, em JSON")
     linhas = enumerate(texto.split("\n"), 1)

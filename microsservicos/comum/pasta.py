@@ -120,6 +120,7 @@ def executar_comandos(banco: Banco, sql: str) -> None:
         if sqlite3.complete_statement(comando):  # senão, o ";" era de um comentário ou de um texto
             banco.execute(comando)
             comando = ""
+    banco.execute(comando)  # se sobrou algo, o SQLite diz qual é o erro
 
 
 def _versao(banco: Banco) -> int:

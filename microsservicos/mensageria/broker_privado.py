@@ -89,8 +89,8 @@ def _ambiente_do_no(usuario: PlainCredentials, vhost: str) -> dict[str, str]:
     """As variáveis que separam o nosso nó de qualquer outro RabbitMQ da máquina."""
     herdadas = [nome for nome in os.environ if not nome.startswith(("RABBITMQ_", "ERL_"))]
     return {nome: os.environ[nome] for nome in herdadas} | {
-        "RABBITMQ_DEFAULT_USER": usuario.username,
-        "RABBITMQ_DEFAULT_PASS": usuario.password or "",  # num argumento, o `ps` a mostraria
+        "RABBITMQ_DEFAULT_USER": str(usuario.username),
+        "RABBITMQ_DEFAULT_PASS": str(usuario.password),  # num argumento, o `ps` a mostraria
         "RABBITMQ_DEFAULT_VHOST": vhost,
         "RABBITMQ_NODENAME": "loja@localhost",
         "RABBITMQ_LOGS": "-",

@@ -1,9 +1,9 @@
 """O laço de um serviço: conecta ao RabbitMQ e consome a fila. Se a conexão cai, reconecta."""
 
+import threading
 import time
 from argparse import Namespace
 from collections.abc import Callable, Mapping
-from threading import Event
 from typing import NoReturn
 
 from pika import URLParameters
@@ -23,7 +23,8 @@ def main(nome: str, tabelas: str, ouve: Mapping[str, Tratador], descricao: str) 
     configurar_terminal()
     parser = LinhaDeComando(descricao)
     parser.aceitar_passo()
-    parser.add_argument("--falha", choices=MOMENTOS, help="morre de verdade no primeiro lote")
+    ajuda = "morre de verdade no primeiro lote"
+    parser.add_argument("--falha", dest="momento_da_falha", choices=MOMENTOS, help=ajuda)
     opcoes = parser.parse_args()
     enderecos = ler_enderecos()
     enter = ouvir_entrada(opcoes.passo)
@@ -34,7 +35,7 @@ def servir(
     servico: Servico,
     enderecos: list[URLParameters],
     opcoes: Namespace,
-    enter: Event,
+    enter: threading.Event,
     abrir_sagas: Callable[[Servico, FilaDeEventos, int], int] | None = None,
 ) -> NoReturn:
     """Processa um lote depois do outro, até o programa morrer.

@@ -5,8 +5,8 @@ chama `_ao_chegar` a cada mensagem.
 """
 
 import json
+import threading
 from collections import deque
-from threading import Event
 
 from pika import BasicProperties, Connection
 from pika.adapters.thread_safe_connection import Channel
@@ -34,7 +34,7 @@ class Fila:
         self.servico = servico
         self.nome = f"{nome_da_loja}.{servico}"
         self.entregues: deque[Evento] = deque()
-        self.chegou_algum = Event()
+        self.chegou_algum = threading.Event()
         self.canal = conexao.channel()
         declarar(self.canal, nome_da_loja)
         self.recibos = Recibos(self.canal)

@@ -6,10 +6,10 @@ que um banco novo nunca receba um evento antigo.
 
 import os
 import re
+import threading
 from collections.abc import Mapping
 from contextlib import closing
 from pathlib import Path
-from threading import Event
 
 from comum.pasta import RAIZ, Pasta
 from comum.terminal import ler_linhas, sair_com_erro, variavel
@@ -59,12 +59,12 @@ def abrir_servico(
     return Servico(nome, ouve, pasta.abrir(f"{nome}.db", tabelas + RESPOSTAS))
 
 
-def ouvir_entrada(passo: bool = False) -> Event:
+def ouvir_entrada(passo: bool = False) -> threading.Event:
     """Devolve um Event que cada Enter marca. Quando a entrada acaba, o programa também acaba.
 
     Só lê a entrada com --passo ou sob o lançador. Ali, ela é um pipe, que acaba quando ele morre.
     """
-    enter = Event()
+    enter = threading.Event()
     if passo or DO_LANCADOR:
         ler_linhas(ao_ler=lambda linha: enter.set(), ao_acabar=lambda: os._exit(0))
     return enter

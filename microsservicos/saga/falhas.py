@@ -6,8 +6,8 @@ passos, e a morte é de verdade.
 Leia lado a lado com monolito/duas_fases/falhas.py.
 """
 
+import threading
 from argparse import Namespace
-from threading import Event
 
 from comum.terminal import abreviar, dizer, morrer
 from saga.ambiente import DO_LANCADOR, pasta_da_saga
@@ -22,7 +22,9 @@ class FilaComFalhas:
     opcoes: as do serviço. enter: é marcado a cada Enter.
     """
 
-    def __init__(self, fila: FilaDeEventos, servico: Servico, opcoes: Namespace, enter: Event):
+    def __init__(
+        self, fila: FilaDeEventos, servico: Servico, opcoes: Namespace, enter: threading.Event
+    ):
         self.fila = fila
         self.servico = servico
         self.opcoes = opcoes
@@ -33,7 +35,7 @@ class FilaComFalhas:
     def receber(self) -> list[Evento]:
         """Quem morre aqui ainda não fez nada."""
         eventos = self.fila.receber()
-        if self.opcoes.falha:
+        if self.opcoes.momento_da_falha:
             self.alvo = next(filter(self._serve_de_alvo, eventos), None)
         self._talvez_morrer("antes-de-gravar")
         return eventos
@@ -58,7 +60,7 @@ class FilaComFalhas:
         return not (DO_LANCADOR and self.servico.anotada(evento.id))
 
     def _talvez_morrer(self, quando: str) -> None:
-        if not self.alvo or self.opcoes.falha != quando:
+        if not self.alvo or self.opcoes.momento_da_falha != quando:
             return
         self.diagrama.desenhar_queda(self.alvo, self.servico.nome, quando)
         if not DO_LANCADOR:  # lá, basta digitar o nome, e o lançador diz isso

@@ -53,7 +53,8 @@ def test_as_filas_sao_quorum_expiram_e_nao_desistem_de_um_evento(fila_de):
     pedidos = fila_de("pedidos")
     opcoes = {"x-queue-type": "quorum", "x-expires": 604_800_000, "x-delivery-limit": 100_000}
     # O RabbitMQ recusa quem declara de novo uma fila com outras opções.
-    assert pedidos.canal.queue_declare(f"{pedidos.nome}.mortas", durable=True, arguments=opcoes)
+    mortas = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": f"{pedidos.nome}.mortas"}
+    assert pedidos.canal.queue_declare(pedidos.nome, durable=True, arguments=opcoes | mortas)
 
 
 def test_um_evento_sem_fila_de_destino_nao_conta_como_publicado(fila_de):

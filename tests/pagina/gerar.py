@@ -27,7 +27,7 @@ from simulacao.casos import CENARIO
 from simulacao.historia import LojaSimulada
 from simulacao.loja_2pc import Loja2PC
 from simulacao.loja_saga import LojaSaga
-from simulacao.registro import SINAL_DE_REINICIO, SINAL_DE_VEREDITO, Cartao, Linha, Registro
+from simulacao.registro import SINAL_DE_REINICIO, SINAL_DE_VEREDITO, EstadoDaRaia, Linha, Registro
 from simulacao.relato import dizer_venda
 
 PAGINA = Path(__file__).with_name("lado-a-lado.html")
@@ -94,7 +94,7 @@ def contar(cenario: str, escolha: Escolha, pecas: "Pecas") -> Json:
         (Loja2PC(loja_2pc.CODIGO_REAL, caso, queda, escolha.cair_em), "monolito/app.py"),
         (LojaSaga(loja_saga.CODIGO_REAL, caso, queda), "orquestracao.py"),
     ]:
-        no_comeco = pecas.guardar(estado(loja.cartoes(), caido=""))
+        no_comeco = pecas.guardar(em_cartoes(loja.estados(), caido=""))
         registros = loja.rodar(Plano()).narrar()
         lado = {"comeco": no_comeco, "passos": list(passos(registros, pecas))}
         lado |= comandos(loja, f"python {programa}", cenario, escolha, registros)
@@ -114,7 +114,7 @@ def contar(cenario: str, escolha: Escolha, pecas: "Pecas") -> Json:
 def passos(registros: list[Registro], pecas: "Pecas") -> Iterator[int]:
     """Devolve o número da peça de cada passo."""
     caido = ""
-    for passo, linha, cartoes in registros:
+    for passo, linha, estados in registros:
         caido = {SINAL_DE_QUEDA: passo.de, SINAL_DE_REINICIO: ""}.get(passo.sinal, caido)
         yield pecas.guardar(
             {
@@ -124,16 +124,16 @@ def passos(registros: list[Registro], pecas: "Pecas") -> Iterator[int]:
                 "texto": passo.texto,
                 "nota": passo.nota,
                 "tipo": TIPOS.get(passo.sinal, "comum"),
-                "estado": pecas.guardar(estado(cartoes, caido)),
+                "estado": pecas.guardar(em_cartoes(estados, caido)),
                 "codigo": pecas.guardar(trecho(linha) if linha else None),
             }
         )
 
 
-def estado(cartoes: dict[str, Cartao], caido: str) -> list[Json]:
-    """Devolve o cartão de cada raia, e se ela está fora do ar. O que está vazio fica de fora."""
-    completos = [cartao._asdict() | {"caiu": raia == caido} for raia, cartao in cartoes.items()]
-    return [{campo: valor for campo, valor in cartao.items() if valor} for cartao in completos]
+def em_cartoes(estados: dict[str, EstadoDaRaia], caido: str) -> list[Json]:
+    """Devolve o estado de cada raia, e se ela está fora do ar. O que está vazio fica de fora."""
+    cartoes = [estado._asdict() | {"caiu": raia == caido} for raia, estado in estados.items()]
+    return [{campo: valor for campo, valor in cartao.items() if valor} for cartao in cartoes]
 
 
 def comandos(

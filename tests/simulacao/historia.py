@@ -15,10 +15,10 @@ from simulacao.casos import Caso
 from simulacao.registro import (
     SINAL_DE_REINICIO,
     SINAL_DE_VEREDITO,
-    Cartao,
+    EstadoDaRaia,
     Linha,
     Registro,
-    cartoes_dos_bancos,
+    estados_dos_bancos,
     pilha,
     quem_chamou,
 )
@@ -104,10 +104,10 @@ class LojaSimulada(ABC):
     def bancos_do_programa(self) -> Iterable[BancoSimulado]:
         """Devolve os bancos do programa que está rodando."""
 
-    def cartoes(self) -> dict[str, Cartao]:
+    def estados(self) -> dict[str, EstadoDaRaia]:
         """Devolve {raia: como ela está}. Cada loja acrescenta as suas travas ou as suas filas."""
         (id, venda), *_ = self.caso.items()
-        return cartoes_dos_bancos(self.bancos, id, venda.pedido)
+        return estados_dos_bancos(self.bancos, id, venda.pedido)
 
     def duvidas(self) -> Duvidas:
         """Devolve {id: quem tem uma promessa dele}. Só o 2PC tem promessas."""
@@ -175,7 +175,7 @@ class LojaSimulada(ABC):
             if not passo.pedido and self.registros:  # é sobre o mesmo pedido do passo anterior
                 passo = passo._replace(pedido=self.registros[-1].passo.pedido)
             linha = linha or quem_chamou()
-            self.registros.append(Registro(passo, linha, self.cartoes()))
+            self.registros.append(Registro(passo, linha, self.estados()))
             self.escritas = []
 
     def registrar_falha(self, texto: str) -> None:

@@ -18,7 +18,7 @@ from simulacao.banco import BancoSimulado
 from simulacao.busca import Falha
 from simulacao.casos import Caso
 from simulacao.historia import Codigo, Defeito, LojaSimulada, Morte
-from simulacao.registro import Cartao
+from simulacao.registro import EstadoDaRaia
 
 CODIGO_REAL = Codigo(coordenador.__file__, lambda: coordenador)
 
@@ -95,16 +95,16 @@ class Loja2PC(LojaSimulada):
         """Devolve {id: quem tem uma promessa dele}."""
         return duvidas_de(self.bancos)
 
-    def cartoes(self) -> dict[str, Cartao]:
+    def estados(self) -> dict[str, EstadoDaRaia]:
         """Acrescenta o log e as travas."""
-        cartoes = {
-            COORDENADOR: Cartao(", ".join(self.log) or "nada", "no log"),
-            **super().cartoes(),
+        estados = {
+            COORDENADOR: EstadoDaRaia(", ".join(self.log) or "nada", "no log"),
+            **super().estados(),
         }
         for quem in participantes_de(self.bancos):
             travas = tuple(chain.from_iterable(quem.travas().values()))
-            cartoes[quem.nome] = cartoes[quem.nome]._replace(travas=travas)
-        return cartoes
+            estados[quem.nome] = estados[quem.nome]._replace(travas=travas)
+        return estados
 
 
 class RedeSimulada(Rede):

@@ -10,12 +10,12 @@ from saga import servico as modulo_do_servico
 from saga.coreografia import EVENTOS, SERVICOS, Evento
 from saga.diagrama import passos_de
 from saga.servico import RESPOSTAS, Servico
-from servico_pedidos import abrir_sagas, registrar
+from servico_pedidos import abrir_sagas, gravar_pedidos
 from simulacao.banco import BancoSimulado
 from simulacao.busca import Falha, Plano
 from simulacao.casos import Caso
 from simulacao.historia import Codigo, Defeito, LojaSimulada, Morte
-from simulacao.registro import SINAL_INTERNO, Cartao
+from simulacao.registro import SINAL_INTERNO, EstadoDaRaia
 
 CODIGO_REAL = Codigo(modulo_do_servico.__file__, lambda: Servico)
 OUVE = {nome: import_module(f"servico_{nome}").OUVE for nome in SERVICOS}
@@ -64,7 +64,7 @@ class LojaSaga(LojaSimulada):
         self.fora_do_ar = ""
         self.sagas_abertas = False
         plano, self.plano = self.plano, Plano()  # um plano vazio, só enquanto os pedidos entram
-        registrar(self.servicos["pedidos"], [venda.pedido for venda in self.caso.values()])
+        gravar_pedidos(self.servicos["pedidos"], [venda.pedido for venda in self.caso.values()])
         self.plano = plano
         for id in self.caso:
             self.registrar_trabalho(Passo(id, "pedidos", "criar", sinal=SINAL_INTERNO))
@@ -142,13 +142,13 @@ class LojaSaga(LojaSimulada):
         """Cada serviço é um programa, com um banco só."""
         return [self.bancos[self.quem]]
 
-    def cartoes(self) -> dict[str, Cartao]:
+    def estados(self) -> dict[str, EstadoDaRaia]:
         """Acrescenta as filas."""
-        cartoes = super().cartoes()
+        estados = super().estados()
         for nome, fila in self.filas.items():
             tipos = tuple(evento.tipo for evento in fila.sem_ack + fila.esperando)
-            cartoes[nome] = cartoes[nome]._replace(fila=tipos)
-        return cartoes
+            estados[nome] = estados[nome]._replace(fila=tipos)
+        return estados
 
 
 class ServicoSimulado(Servico):

@@ -27,7 +27,7 @@ class Linha(NamedTuple):
     numero: int
 
 
-class Cartao(NamedTuple):
+class EstadoDaRaia(NamedTuple):
     """Como está uma raia."""
 
     guarda: str = ""  # o que o banco dela tem do primeiro pedido, como "2 livros"
@@ -37,14 +37,14 @@ class Cartao(NamedTuple):
 
 
 class Registro(NamedTuple):
-    """Um passo, a linha que o deu e o cartão de cada raia depois dele."""
+    """Um passo, a linha que o deu e o estado de cada raia depois dele."""
 
     passo: Passo
     linha: Linha | None
-    cartoes: dict[str, Cartao]
+    estados: dict[str, EstadoDaRaia]
 
 
-def cartoes_dos_bancos(bancos: Bancos, id: str, pedido: PedidoNovo) -> dict[str, Cartao]:
+def estados_dos_bancos(bancos: Bancos, id: str, pedido: PedidoNovo) -> dict[str, EstadoDaRaia]:
     """Devolve {nome do banco: o que ele guarda deste pedido}."""
     consulta = "SELECT quantidade FROM produtos WHERE produto = :produto"
     produto = bancos["estoque"].execute(consulta, pedido["itens"][0]).fetchone()
@@ -55,16 +55,16 @@ def cartoes_dos_bancos(bancos: Bancos, id: str, pedido: PedidoNovo) -> dict[str,
         "pagamentos": f"saldo {reais(cliente[0])}" if cliente else "",
     }
     partes = partes_de(bancos, id)
-    cartoes = {nome: Cartao(partes.get(nome, ""), detalhes.get(nome, "")) for nome in bancos}
+    estados = {nome: EstadoDaRaia(partes.get(nome, ""), detalhes.get(nome, "")) for nome in bancos}
     estado, _, motivo = situacao(bancos, id).partition(": ")
-    return cartoes | {"pedidos": Cartao(estado, motivo)}
+    return estados | {"pedidos": EstadoDaRaia(estado, motivo)}
 
 
 def pilha() -> list[Linha]:
     """Devolve as linhas da pilha de chamadas, da mais recente até o `rodar` da história."""
     linhas = []
     for nivel, numero in traceback.walk_stack(inspect.currentframe()):
-        if nivel.f_code.co_name == "rodar":
+        if nivel.f_code.co_name == "rodar":  # daqui para cima, é quem pediu a história
             break
         linhas.append(Linha(nivel.f_code.co_filename, numero))
     return linhas

@@ -17,8 +17,8 @@ def contar(historia: Historia) -> str:
     loja = historia.loja
     raias = Raias(loja.raias)
     linhas = [raias.cabecalho()]
-    for passo, _, cartoes in _essenciais(historia.narrar()):
-        travadas = [nome for nome, cartao in cartoes.items() if cartao.travas]
+    for passo, _, estados in _essenciais(historia.narrar()):
+        travadas = [nome for nome, estado in estados.items() if estado.travas]
         sinal = SINAL_COMUM if passo.sinal == SINAL_INTERNO else passo.sinal
         linhas.append(raias.linha(passo._replace(numero=0, sinal=sinal), travadas))
     frases = []

@@ -63,7 +63,7 @@ def test_quem_caiu_depois_do_sim_nao_obedece_a_um_abortar():
     loja = DO_2PC(CENARIO["envio-recusado"], Queda("pagamentos", "depois-de-responder"))
     registros = loja.rodar(Plano()).narrar()
     antes, depois = [
-        r.cartoes["pagamentos"].travas for r in registros if r.passo.sinal == SINAL_DE_VEREDITO
+        r.estados["pagamentos"].travas for r in registros if r.passo.sinal == SINAL_DE_VEREDITO
     ]
     assert (antes, depois) == (("carla",), ())
 
@@ -72,8 +72,8 @@ def test_quem_caiu_depois_do_sim_nao_obedece_a_um_abortar():
 def test_quando_pedidos_mostra_o_fim_no_2pc_ninguem_mais_tem_travas(cenario):
     loja = DO_2PC(CENARIO[cenario])
     for registro in loja.rodar(Plano()).narrar():
-        if registro.cartoes["pedidos"].guarda != "pendente":
-            assert not any(cartao.travas for cartao in registro.cartoes.values())
+        if registro.estados["pedidos"].guarda != "pendente":
+            assert not any(estado.travas for estado in registro.estados.values())
 
 
 def test_uma_compensacao_nao_devolve_o_que_o_pedido_nao_tirou():
