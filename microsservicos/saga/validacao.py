@@ -23,17 +23,20 @@ def conferir_corpo(pedido: object) -> None:
         raise ValueError(f"motivo: use uma linha de texto ou None, e não {motivo!r}")
 
 
-def conferir_resposta(servico: str, evento: Evento, resposta: object) -> None:
+def conferir_resposta(servico: str, evento: Evento, resposta: Evento) -> None:
     """Levanta ValueError se uma função do serviço não pode dar esta resposta a este evento."""
-    _conferir(resposta, evento.id_do_pedido, _respostas_possiveis(servico, evento.tipo))
+    _conferir_tipo(resposta, _respostas_possiveis(servico, evento.tipo))
+    if resposta.corpo != evento.corpo:  # senão, ele já foi conferido ao chegar
+        _conferir_pedido_de(resposta, evento.id_do_pedido)
 
 
-def conferir_criado(id: str, criado: object) -> None:
+def conferir_criado(id: str, criado: Evento) -> None:
     """Levanta ValueError se isto não serve para abrir a saga do pedido `id`."""
-    _conferir(criado, id, tipos=list(EVENTOS)[:1])
+    _conferir_tipo(criado, list(EVENTOS)[:1])
+    _conferir_pedido_de(criado, id)
 
 
-def _conferir(resposta: object, id: str, tipos: list[str]) -> None:
+def _conferir_tipo(resposta: object, tipos: list[str]) -> None:
     if not isinstance(resposta, Evento):
         raise ValueError(
             f"a função devolveu {resposta!r:.60}. Termine-a com return novo_evento(TIPO, pedido)"
@@ -43,6 +46,9 @@ def _conferir(resposta: object, id: str, tipos: list[str]) -> None:
             f"a resposta {resposta.tipo} precisa ser deste serviço e estar abaixo da pergunta "
             f"{NA_TABELA}. Use {' ou '.join([*tipos, 'um evento novo'])}"
         )
+
+
+def _conferir_pedido_de(resposta: Evento, id: str) -> None:
     conferir_corpo(resposta.pedido)
     if resposta.pedido["id"] != id:
         raise ValueError(f"a resposta é sobre {resposta.pedido['id']}. Mantenha o id, {id}")
