@@ -147,7 +147,7 @@ def encerrar(bancos: Bancos, rede: RedeNoTerminal, opcoes: Namespace) -> int:
     if opcoes.falha and not rede.fora_do_ar:
         dizer(f"--falha: ninguém caiu, porque nenhum preparar chegou a {opcoes.falha.quem}")
     if opcoes.cair_em:
-        dizer(f"--cair-em {opcoes.cair_em}: ninguém caiu, porque o desenho não tem esse passo")
+        dizer(f"--cair-em {opcoes.cair_em}: ninguém morreu, porque o desenho não tem esse passo")
     return 0 if veredito.tudo_certo else 1
 
 

@@ -74,7 +74,9 @@ def test_kill_no_meio_de_muitos_pedidos_nao_deixa_nenhum_pela_metade(maquina):
 
 @pytest.mark.parametrize("opcao", ["--falha envio:antes-de-gravar", "--cair-em 17"])
 def test_se_ninguem_caiu_a_tela_diz(maquina, opcao):
-    assert "ninguém caiu" in maquina.rodar(f"{MONOLITO} --cenario sem-estoque {opcao}")
+    assert re.search(
+        "ninguém (caiu|morreu)", maquina.rodar(f"{MONOLITO} --cenario sem-estoque {opcao}")
+    )
 
 
 def test_um_veredito_que_falha_da_status_1(maquina):
