@@ -37,7 +37,7 @@ ENVIAR = ["microsservicos/servico_pedidos.py", "--so-enviar"]
 AJUDA = f"""Digite um nome para matar o programa e de novo para iniciar:
   {" ".join(PROGRAMAS)}
 ou um cenário, para mandar um pedido:
-  {" ".join(CENARIOS)} todos
+  {" ".join(CENARIOS)}
 ou veredito, para ver como está tudo. Com --passo, Enter dá o próximo passo."""
 
 
@@ -47,6 +47,8 @@ def main() -> int:
     opcoes = ler_opcoes()
     pasta = pasta_da_saga(opcoes.dados)
     if opcoes.estado:
+        if nome_escolhido() and (pasta.caminho / ARQUIVO_DO_NOME).exists():
+            nome_da_loja(pasta)  # recusa a pasta de outra loja
         with pasta.ler(ESQUEMAS) as bancos:
             dizer(estado_em_json(bancos))
     elif opcoes.limpar:
@@ -127,7 +129,7 @@ class Lancador:
             dizer(f"{nome_na_tela(palavra)} morreu", "vermelho")
         elif palavra in PROGRAMAS:
             self.iniciar(palavra)
-        elif palavra in [*CENARIOS, "todos"]:
+        elif palavra in CENARIOS:
             self.executar(*ENVIAR, "--cenario", palavra).wait()
         elif palavra == "veredito":
             self.mostrar_veredito()
@@ -140,13 +142,13 @@ class Lancador:
         for nome in [*SERVICOS, "rabbitmq"]:
             if nome in self.processos:
                 self.matar(nome)
-        tudo_certo = self.mostrar_veredito()
+        sem_erros = self.mostrar_veredito()
         if not self.nada_pendente():
             terminar = self.pasta.comando("orquestracao.py", "--sem-pedido", "--ate-concluir")
             dizer(f"Para terminar: {terminar}")
         if self.vai_cair and self.vai_cair.returncode != MORTO:
             dizer("--falha: ninguém caiu")
-        return 0 if tudo_certo and not self.houve_erro else 1
+        return 0 if sem_erros and not self.houve_erro else 1
 
     # --- os processos ---
 
@@ -226,14 +228,14 @@ class Lancador:
             return not bancos["pedidos"].execute(consulta).fetchall()
 
     def mostrar_veredito(self) -> bool:
-        """Mostra os pedidos desta execução e o veredito. Devolve True se está tudo certo."""
+        """Mostra os pedidos desta execução e o veredito. Devolve True se ele não acha erros."""
         with self.pasta.ler(ESQUEMAS, esperar=True) as bancos:
             consulta = "SELECT pedido FROM pedidos WHERE rowid > ? ORDER BY rowid"
             novos = [id for (id,) in bancos["pedidos"].execute(consulta, (self.ultimo_no_comeco,))]
             mostrar_pedidos(bancos, self.pendentes_no_comeco + novos)
             veredito = julgar(bancos, duvidas={}, podem_esperar=True)
         veredito.mostrar()
-        return veredito.tudo_certo
+        return not veredito.erros
 
 
 def nome_na_tela(nome: str) -> str:

@@ -12,11 +12,12 @@ from argparse import Namespace
 
 from comum.banco import Banco, transacao
 from comum.opcoes import DE_PEDIDO, LinhaDeComando, ler_pedidos
-from comum.pedido import Compra, Pedido, PedidoNovo, dar_ids
+from comum.pedido import Pedido, PedidoNovo, dar_ids
 from comum.terminal import configurar_terminal
-from saga.ambiente import abrir_servico, ouvir_entrada
+from saga.ambiente import abrir_servico, nome_da_loja, ouvir_entrada, pasta_da_saga
 from saga.coreografia import Evento, novo_evento
-from saga.servico import FilaDeEventos, Servico
+from saga.falhas import Interferencia
+from saga.servico import Servico
 from saga.validacao import conferir_criado
 
 TABELAS = """
@@ -30,12 +31,12 @@ CREATE INDEX IF NOT EXISTS pendentes ON pedidos (estado) WHERE estado = 'pendent
 PRECOS = {"livro": 5000, "caneca": 2500, "teclado": 20000, "notebook": 450000}  # centavos
 
 
-def criar(banco: Banco, id: str, compra: Compra) -> Evento:
+def criar(banco: Banco, id: str, novo: PedidoNovo) -> Evento:
     """Calcula o total em centavos (um produto desconhecido custa 0) e grava o pedido, pendente."""
     total = 0
-    for item in compra["itens"]:
+    for item in novo["itens"]:
         total += PRECOS.get(item["produto"], 0) * item["quantidade"]
-    pedido: Pedido = {"id": id, **compra, "total": total, "motivo": None}
+    pedido: Pedido = {**novo, "id": id, "total": total, "motivo": None}
     banco.execute(
         "INSERT INTO pedidos VALUES (:id, :cliente, :total, 'pendente', NULL, :itens)",
         {**pedido, "itens": json.dumps(pedido["itens"])},
@@ -66,33 +67,15 @@ OUVE = {
 
 
 def gravar_pedidos(servico: Servico, pedidos_novos: list[PedidoNovo]) -> None:
-    """Grava cada pedido junto com o seu pedido.criado, que `abrir_sagas` publica depois.
+    """Grava cada pedido junto com o seu pedido.criado, que o Servico publica depois.
 
     Todo pedido entra na loja por aqui. Um id que já existe não muda nada.
     """
     with transacao(servico.banco):
-        for id, pedido_novo in dar_ids(servico.banco, pedidos_novos):
+        for id, pedido_novo in dar_ids(servico.banco, pedidos_novos).items():
             criado = criar(servico.banco, id, pedido_novo)
             conferir_criado(id, criado)
             servico.anotar(id, criado)
-
-
-def abrir_sagas(servico: Servico, fila: FilaDeEventos, ultimo_aberto: int) -> int:
-    """Publica o pedido.criado dos pedidos pendentes que foram gravados depois de `ultimo_aberto`.
-
-    Recebe e devolve o rowid (o número na tabela) do último pedido que publicou. Cada conexão com o
-    RabbitMQ começa do 0 e publica outra vez todos os pendentes. É assim que a saga recupera o que o
-    RabbitMQ perdeu, porque quem já fez a sua parte repete a resposta.
-    """
-    consulta = """
-        SELECT pedidos.rowid, evento, corpo FROM pedidos JOIN respostas ON causa = pedido
-         WHERE pedidos.rowid > ? AND estado = 'pendente' ORDER BY pedidos.rowid"""
-    eventos = []
-    for rowid, id, corpo in servico.banco.execute(consulta, (ultimo_aberto,)):
-        eventos.append(Evento(id, corpo))
-        ultimo_aberto = rowid
-    fila.publicar(eventos)
-    return ultimo_aberto
 
 
 def ler_opcoes() -> Namespace:
@@ -101,7 +84,6 @@ def ler_opcoes() -> Namespace:
     parser.aceitar_pedidos()
     parser.aceitar_passo()
     parser.aceitar_modos({"--sem-pedido": "só ouve", "--so-enviar": "só grava o pedido e termina"})
-    parser.set_defaults(momento_da_falha=None)  # Pedidos é a porta da loja e não tem --falha
     return parser.ler(incompativeis={"--sem-pedido": DE_PEDIDO, "--so-enviar": ["--passo"]})
 
 
@@ -111,17 +93,18 @@ def main() -> None:
     opcoes = ler_opcoes()
     pedidos_novos = [] if opcoes.sem_pedido else ler_pedidos(opcoes)
     enter = ouvir_entrada(opcoes.passo)
+    pasta = pasta_da_saga(opcoes.dados)
     if opcoes.so_enviar:
-        gravar_pedidos(abrir_servico("pedidos", TABELAS, OUVE, opcoes.dados), pedidos_novos)
+        gravar_pedidos(abrir_servico("pedidos", TABELAS, OUVE, pasta), pedidos_novos)
         return
 
     from mensageria.conexao import ler_enderecos  # só aqui o serviço precisa do pika
     from mensageria.consumidor import servir
 
     enderecos = ler_enderecos()
-    servico = abrir_servico("pedidos", TABELAS, OUVE, opcoes.dados)
+    servico = abrir_servico("pedidos", TABELAS, OUVE, pasta)
     gravar_pedidos(servico, pedidos_novos)
-    servir(servico, enderecos, opcoes, enter, abrir_sagas)
+    servir(servico, nome_da_loja(pasta), enderecos, Interferencia(enter))
 
 
 if __name__ == "__main__":

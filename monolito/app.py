@@ -5,9 +5,11 @@ cada pedido passa pelo Two-Phase Commit (2PC), que é a função `conduzir`, em
 duas_fases/coordenador.py.
 """
 
+import os
 import sys
 from argparse import Namespace
 from contextlib import closing
+from itertools import count
 from pathlib import Path
 
 # De microsservicos/, o monolito só usa o pacote comum/.
@@ -18,9 +20,9 @@ import estoque
 import pagamentos
 import pedidos
 from comum.banco import Banco
-from comum.opcoes import DE_PEDIDO, LinhaDeComando, ler_pedidos, positivo
+from comum.opcoes import DE_PEDIDO, LinhaDeComando, inteiro, ler_pedidos
 from comum.pasta import Pasta
-from comum.pedido import PedidoNovo, dar_ids
+from comum.pedido import Pedido, PedidoNovo, dar_ids
 from comum.terminal import POUCOS, abreviar, configurar_terminal, dizer, num_terminal, sair_com_erro
 from comum.veredito import Bancos, Duvidas, estado_em_json, julgar, mostrar_pedidos
 from duas_fases.coordenador import Participantes, conduzir, em_duvida, recuperar
@@ -28,6 +30,8 @@ from duas_fases.diagrama import Diagrama
 from duas_fases.falhas import LogComPassos, ParticipanteNaRede, RedeNoTerminal
 from duas_fases.log import Log
 from duas_fases.participante import PROMESSAS, Negocio, Participante
+from duas_fases.revezamento import Revezamento
+from duas_fases.travas import TRAVAS
 
 # O negócio de cada participante é um arquivo desta pasta. O coordenador pergunta nesta ordem.
 PARTICIPANTES: dict[str, Negocio] = {
@@ -36,7 +40,7 @@ PARTICIPANTES: dict[str, Negocio] = {
     "pagamentos": pagamentos,
     "envio": envio,
 }
-ESQUEMAS = {nome: negocio.TABELAS + PROMESSAS for nome, negocio in PARTICIPANTES.items()}
+ESQUEMAS = {nome: negocio.TABELAS + PROMESSAS + TRAVAS for nome, negocio in PARTICIPANTES.items()}
 PROGRAMA = "monolito/app.py"
 LOG = "coordenador.log"
 EM_USO = "coordenador.em-uso"
@@ -78,17 +82,37 @@ def atender(pedidos_novos: list[PedidoNovo], pasta: Pasta, opcoes: Namespace) ->
     if rede.fora_do_ar:
         dizer(f"{rede.fora_do_ar.capitalize()} está fora do ar desde o começo", "vermelho")
     if not opcoes.sem_recuperar:
+        rede.numerar_do_comeco(opcoes.cair_em if opcoes.recuperar else None)
         recuperar_e_mostrar(bancos, participantes, log)
 
-    rede.comecar_pedidos(sem_desenho=len(pedidos_novos) > POUCOS and not opcoes.passo)
-    ids = []
-    for id, pedido_novo in dar_ids(bancos["pedidos"], pedidos_novos):
-        conduzir(pedidos.criar(id, pedido_novo), participantes, log)
-        ids.append(id)
-        if rede.sem_desenho:
-            mostrar_progresso(len(ids), len(pedidos_novos))
-    mostrar_pedidos(bancos, ids)
+    por_id = dar_ids(bancos["pedidos"], pedidos_novos)
+    conduzir_pedidos(por_id, participantes, log, rede, opcoes)
+    mostrar_pedidos(bancos, list(por_id))
     return encerrar(bancos, rede, opcoes)
+
+
+def conduzir_pedidos(
+    por_id: dict[str, PedidoNovo],
+    participantes: Participantes,
+    log: Log,
+    rede: RedeNoTerminal,
+    opcoes: Namespace,
+) -> None:
+    """Passa cada pedido por `conduzir`, com tantos a caminho quantos --simultaneos pede."""
+    simultaneos = opcoes.simultaneos or (2 if opcoes.cenario == "disputa" else 1)
+    rede.diagrama.recomecar(pedidos_juntos=simultaneos > 1)
+    rede.numerar_do_comeco(opcoes.cair_em, sem_desenho=len(por_id) > POUCOS and not opcoes.passo)
+    terminados = count(1)
+
+    def conduzir_um(pedido: Pedido) -> None:
+        conduzir(pedido, participantes, log)
+        if rede.sem_desenho:
+            mostrar_progresso(next(terminados), len(por_id))
+
+    if simultaneos > 1:
+        usar_um_nucleo_so()
+    a_conduzir = (pedidos.criar(id, pedido_novo) for id, pedido_novo in por_id.items())
+    rede.revezamento.conduzir_todos(a_conduzir, conduzir_um, simultaneos)
 
 
 def ocupar(pasta: Pasta) -> Banco:
@@ -103,9 +127,19 @@ def ocupar(pasta: Pasta) -> Banco:
     return em_uso
 
 
+def usar_um_nucleo_so() -> None:
+    """Só uma thread anda de cada vez, e passar a vez custa muito mais de um núcleo para outro."""
+    if sys.platform == "linux":
+        nucleos = sorted(os.sched_getaffinity(0))
+        os.sched_setaffinity(0, [nucleos[os.getpid() % len(nucleos)]])
+
+
 def participantes_de(bancos: Bancos) -> list[Participante]:
-    """Devolve os participantes, cada um com o seu banco."""
-    return [Participante(nome, negocio, bancos[nome]) for nome, negocio in PARTICIPANTES.items()]
+    """Devolve os participantes, cada um com o seu banco, ainda fora da rede."""
+    return [
+        Participante(nome, negocio, bancos[nome], Revezamento())
+        for nome, negocio in PARTICIPANTES.items()
+    ]
 
 
 def duvidas_de(bancos: Bancos) -> Duvidas:
@@ -137,7 +171,7 @@ def encerrar(bancos: Bancos, rede: RedeNoTerminal, opcoes: Namespace) -> int:
     veredito = julgar(bancos, duvidas, podem_esperar=bool(opcoes.falha or opcoes.sem_recuperar))
     veredito.mostrar()
     for quem in participantes_de(bancos):
-        for id, travados in quem.travas().items():
+        for id, travados in quem.travas.por_pedido().items():
             aviso = f"{quem.nome.capitalize()} está em dúvida sobre {id} e trava"
             dizer(abreviar(f"{aviso} {', '.join(travados)}"))
     if rede.fora_do_ar:
@@ -148,12 +182,12 @@ def encerrar(bancos: Bancos, rede: RedeNoTerminal, opcoes: Namespace) -> int:
         dizer(f"--falha: ninguém caiu, porque nenhum preparar chegou a {opcoes.falha.quem}")
     if opcoes.cair_em:
         dizer(f"--cair-em {opcoes.cair_em}: ninguém morreu, porque o desenho não tem esse passo")
-    return 0 if veredito.tudo_certo else 1
+    return 1 if veredito.erros else 0
 
 
 def mostrar_em_duvida(bancos: Bancos, log: Log) -> None:
     """Mostra quem prometeu o quê, o que isso trava e o que o log diz. Não resolve nada."""
-    travas = {quem.nome: quem.travas() for quem in participantes_de(bancos)}
+    travas = {quem.nome: quem.travas.por_pedido() for quem in participantes_de(bancos)}
     ids = dict.fromkeys(id for por_pedido in travas.values() for id in por_pedido)
     if not ids:
         dizer("Nada em dúvida")
@@ -174,8 +208,12 @@ def ler_opcoes() -> Namespace:
     parser.aceitar_pedidos()
     parser.aceitar_passo()
     parser.aceitar_falha(PARTICIPANTES)
-    ajuda = "o programa morre de verdade depois do passo N, da recuperação ou do pedido"
-    parser.add_argument("--cair-em", metavar="N", type=positivo, help=ajuda)
+    ajuda = "morre de verdade depois do passo N dos pedidos ou, com --recuperar, da recuperação"
+    parser.add_argument("--cair-em", metavar="N", type=inteiro(1), help=ajuda)
+    ajuda = "quantos pedidos andam ao mesmo tempo; o padrão é 1, ou 2 no cenário disputa"
+    parser.add_argument("--simultaneos", metavar="N", type=inteiro(1, 100), help=ajuda)
+    ajuda = "quantos milissegundos cada mensagem leva"
+    parser.add_argument("--latencia", metavar="MS", type=inteiro(0, 60_000), help=ajuda)
     parser.aceitar_modos(
         {
             "--estado": "só mostra o estado dos bancos, em JSON",
@@ -185,9 +223,10 @@ def ler_opcoes() -> Namespace:
             "--sem-recuperar": "conduz os pedidos sem recuperar antes",
         }
     )
-    de_conduzir = [*DE_PEDIDO, "--passo", "--falha", "--cair-em"]
+    de_pedido = [*DE_PEDIDO, "--simultaneos"]
+    de_conduzir = [*de_pedido, "--passo", "--falha", "--cair-em", "--latencia"]
     sozinhas = dict.fromkeys(["--estado", "--limpar", "--em-duvida"], de_conduzir)
-    return parser.ler(incompativeis={**sozinhas, "--recuperar": DE_PEDIDO})
+    return parser.ler(incompativeis={**sozinhas, "--recuperar": de_pedido})
 
 
 if __name__ == "__main__":

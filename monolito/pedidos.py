@@ -11,7 +11,7 @@ O protocolo está em duas_fases/. Leia lado a lado com microsservicos/servico_pe
 import json
 
 from comum.banco import Banco
-from comum.pedido import Compra, Pedido
+from comum.pedido import Pedido, PedidoNovo
 
 TABELAS = """
 CREATE TABLE IF NOT EXISTS pedidos (
@@ -23,12 +23,12 @@ CREATE TABLE IF NOT EXISTS pedidos (
 PRECOS = {"livro": 5000, "caneca": 2500, "teclado": 20000, "notebook": 450000}  # centavos
 
 
-def criar(id: str, compra: Compra) -> Pedido:
+def criar(id: str, novo: PedidoNovo) -> Pedido:
     """Devolve o pedido com o total em centavos (um produto desconhecido custa 0), sem gravar."""
     total = 0
-    for item in compra["itens"]:
+    for item in novo["itens"]:
         total += PRECOS.get(item["produto"], 0) * item["quantidade"]
-    return {"id": id, **compra, "total": total, "motivo": None}
+    return {**novo, "id": id, "total": total, "motivo": None}
 
 
 def o_que_trava(pedido: Pedido) -> list[str]:

@@ -5,6 +5,7 @@ import os
 import re
 import shlex
 import shutil
+import signal
 import sqlite3
 import sys
 import time
@@ -26,12 +27,14 @@ ENVIAR = f"{PEDIDOS} --so-enviar"
 PRAZO = 120  # segundos para cada condição; com folga, para que uma máquina lenta não falhe
 
 
-def esperar(condicao: Callable[[], object], o_que: str, prazo: float = PRAZO) -> None:
+def esperar(
+    condicao: Callable[[], object], o_que: str, prazo: float = PRAZO, pausa: float = 0.02
+) -> None:
     """Espera a condição ficar verdadeira. Depois do prazo, o teste falha e diz `o_que` faltou."""
     limite = time.monotonic() + prazo
     while not condicao():
         assert time.monotonic() < limite, f"em {prazo} s não veio: {o_que}"
-        time.sleep(0.02)
+        time.sleep(pausa)
 
 
 def cabe_na_tela(texto: str) -> bool:
@@ -39,7 +42,7 @@ def cabe_na_tela(texto: str) -> bool:
     linhas = texto.strip("\n").splitlines()
     sinais = {sinal for sinal in texto if not sinal.encode("cp1252", "ignore")}
     cabe = len(linhas) <= 24 and all(len(linha) <= LARGURA for linha in linhas)
-    return cabe and sinais <= set("─│├┤═█●►◄▲")
+    return cabe and sinais <= set("─│├┤═█●○►◄▲")
 
 
 class Programa(Popen[str]):
@@ -89,7 +92,10 @@ class Programa(Popen[str]):
 
 
 class Maquina:
-    """O computador de um aluno: o projeto, uma pasta de dados e os programas que ele iniciou."""
+    """O computador de um aluno: o projeto, uma pasta de dados e os programas que ele iniciou.
+
+    Use num `with`, que no fim mata todos os programas, do último ao primeiro.
+    """
 
     def __init__(self, pasta: Path):
         self.pasta = pasta
@@ -99,6 +105,15 @@ class Maquina:
         self.ambiente = {**os.environ, "LOJA": "", "PYTHONIOENCODING": "utf-8"}
         self.ambiente["TMPDIR"] = str(pasta)  # também marca os processos que vieram daqui
         self.ambiente.pop("PYTHONDONTWRITEBYTECODE", None)  # cada um compilaria tudo outra vez
+
+    def __enter__(self) -> "Maquina":
+        # O botão de parar de um editor manda um SIGTERM, que sem isto pularia o fim do `with`.
+        signal.signal(signal.SIGTERM, signal.default_int_handler)
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        for programa in reversed(self.programas):
+            programa.matar()
 
     # --- os programas ---
 
@@ -147,15 +162,11 @@ class Maquina:
         pids = []
         for processo in Path("/proc").glob("[0-9]*"):
             with suppress(OSError):  # acabou agora
-                daqui = f"TMPDIR={self.pasta}\0".encode() in (processo / "environ").read_bytes()
+                ambiente = (processo / "environ").read_bytes().replace(b"\0", b"/")
+                daqui = f"TMPDIR={self.pasta}/".encode() in ambiente
                 if daqui and trecho.encode() in (processo / "cmdline").read_bytes():
                     pids.append(int(processo.name))
         return pids
-
-    def desligar(self) -> None:
-        """Mata todos os programas, do último ao primeiro."""
-        for programa in reversed(self.programas):
-            programa.matar()
 
     # --- os bancos ---
 

@@ -32,7 +32,8 @@ def transacao(banco: "Banco", forcada: bool = True) -> Iterator[None]:
     try:
         yield
     except BaseException:
-        banco.execute("ROLLBACK")
+        if banco.in_transaction:  # com o disco cheio, o SQLite já desfez tudo sozinho
+            banco.execute("ROLLBACK")
         raise
     banco.execute("COMMIT")
 
@@ -41,7 +42,8 @@ class Banco(sqlite3.Connection):
     """Uma conexão do sqlite3 que levanta RuntimeError se alguém encerra a transação no meio."""
 
     def __init__(self, arquivo: Path | str = ":memory:"):
-        super().__init__(arquivo, timeout=PACIENCIA, isolation_level=None)
+        # No monolito, as threads dos pedidos usam a mesma conexão, uma de cada vez.
+        super().__init__(arquivo, timeout=PACIENCIA, isolation_level=None, check_same_thread=False)
         self.arquivo = arquivo
 
     def insistir(self, sql: str) -> None:

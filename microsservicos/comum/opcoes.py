@@ -1,9 +1,10 @@
 """As opções de linha de comando que os programas têm em comum, e os pedidos que elas descrevem."""
 
 import json
+import math
 import sys
 from argparse import ArgumentParser, ArgumentTypeError, Namespace
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import NamedTuple
 
@@ -15,7 +16,7 @@ DE_PEDIDO = [*DO_CENARIO, "--arquivo", "--id"]
 MOMENTOS = ["antes-de-gravar", "antes-de-responder", "depois-de-responder"]
 
 
-class Queda(NamedTuple):
+class QuemCai(NamedTuple):
     """O valor de --falha QUEM[:QUANDO]."""
 
     quem: str
@@ -38,12 +39,12 @@ class LinhaDeComando(ArgumentParser):
     def aceitar_pedidos(self) -> None:
         """Acrescenta as opções DE_PEDIDO, que `ler_pedidos` entende."""
         opcao = self.add_argument_group("pedidos").add_argument
-        opcao("--cenario", choices=[*CENARIOS, "todos"], help="o padrão é sucesso")
+        opcao("--cenario", choices=list(CENARIOS), help="o padrão é sucesso")
         opcao("--cliente", help="para um pedido seu; o que faltar vem do cenário")
         opcao("--produto")
         opcao("--quantidade", type=int)
         opcao("--cep")
-        opcao("--pedidos", metavar="N", type=positivo, help="N vezes o mesmo pedido")
+        opcao("--pedidos", metavar="N", type=inteiro(1), help="N vezes o mesmo pedido")
         opcao("--arquivo", metavar="F", help="um pedido JSON em cada linha; - é a entrada padrão")
         opcao("--id", help="o id do pedido; se forem vários, ID-1, ID-2...")
 
@@ -52,17 +53,17 @@ class LinhaDeComando(ArgumentParser):
         self.add_argument("--passo", action="store_true", help="espera um Enter a cada passo")
 
     def aceitar_falha(self, nomes: Iterable[str]) -> None:
-        """Acrescenta --falha, que dá uma Queda. Pedidos, que é a porta da loja, fica de fora."""
+        """Acrescenta --falha, que dá um QuemCai. Pedidos, que é a porta da loja, fica de fora."""
         podem_cair = [nome for nome in nomes if nome != "pedidos"]
         ajuda = f"QUEM é {' ou '.join(podem_cair)}, e QUANDO é {' ou '.join(MOMENTOS)}"
 
-        def ler_queda(texto: str) -> Queda:
+        def ler_quem_cai(texto: str) -> QuemCai:
             quem, dois_pontos, quando = texto.partition(":")
             if quem not in podem_cair or (dois_pontos and quando not in MOMENTOS):
                 raise ArgumentTypeError(ajuda)
-            return Queda(quem, quando)
+            return QuemCai(quem, quando)
 
-        self.add_argument("--falha", metavar="QUEM[:QUANDO]", type=ler_queda, help=ajuda)
+        self.add_argument("--falha", metavar="QUEM[:QUANDO]", type=ler_quem_cai, help=ajuda)
 
     def ler(self, incompativeis: dict[str, list[str]]) -> Namespace:
         """Devolve as opções. incompativeis: {opção: as que não teriam efeito junto com ela}."""
@@ -84,11 +85,16 @@ def digitadas(opcoes: Namespace) -> dict[str, object]:
     }
 
 
-def positivo(texto: str) -> int:
-    """Converte o valor de uma opção. Levanta ArgumentTypeError se não é um inteiro positivo."""
-    if not texto.isdecimal() or int(texto) < 1:
-        raise ArgumentTypeError("use um número inteiro, de 1 em diante")
-    return int(texto)
+def inteiro(minimo: int, maximo: float = math.inf) -> Callable[[str], int]:
+    """Devolve o `type` de uma opção que só aceita um número inteiro entre estes dois."""
+    fim = "em diante" if maximo == math.inf else f"a {maximo}"
+
+    def converter(texto: str) -> int:
+        if not texto.isdecimal() or not minimo <= int(texto) <= maximo:
+            raise ArgumentTypeError(f"use um número inteiro, de {minimo} {fim}")
+        return int(texto)
+
+    return converter
 
 
 def ler_pedidos(opcoes: Namespace) -> list[PedidoNovo]:
@@ -96,8 +102,8 @@ def ler_pedidos(opcoes: Namespace) -> list[PedidoNovo]:
     if opcoes.arquivo is not None:
         pedidos = _ler_arquivo(opcoes.arquivo)
     else:
-        cenarios = list(CENARIOS) if opcoes.cenario == "todos" else [opcoes.cenario or "sucesso"]
-        pedidos = [_conferido(_do_cenario(nome, opcoes)) for nome in cenarios]
+        cenario = CENARIOS[opcoes.cenario or "sucesso"]
+        pedidos = [_conferido(_com_as_opcoes(campos, opcoes)) for campos in cenario]
         pedidos *= opcoes.pedidos or 1
     if opcoes.id is not None:
         for posicao, pedido in enumerate(pedidos):
@@ -114,8 +120,8 @@ def _conferido(pedido: PedidoNovo, onde: str = "pedido malformado") -> PedidoNov
     return pedido
 
 
-def _do_cenario(nome: str, opcoes: Namespace) -> PedidoNovo:
-    cliente, produto, quantidade, cep = CENARIOS[nome]
+def _com_as_opcoes(campos: tuple[str, str, int, str], opcoes: Namespace) -> PedidoNovo:
+    cliente, produto, quantidade, cep = campos
     return novo_pedido(
         cliente if opcoes.cliente is None else opcoes.cliente,
         produto if opcoes.produto is None else opcoes.produto,

@@ -1,7 +1,6 @@
 """O que é um pedido, quando ele está bem formado e como ganha um id."""
 
 import re
-from collections.abc import Iterator
 from itertools import count
 from typing import Any, TypedDict
 
@@ -16,7 +15,7 @@ class Item(TypedDict):
     quantidade: int
 
 
-class Compra(TypedDict):
+class _TodoPedido(TypedDict):
     """O que todo pedido tem: quem compra, o que compra e onde recebe."""
 
     cliente: str
@@ -24,13 +23,13 @@ class Compra(TypedDict):
     cep: str
 
 
-class PedidoNovo(Compra, total=False):  # com total=False, a chave abaixo pode faltar
+class PedidoNovo(_TodoPedido, total=False):  # com total=False, a chave abaixo pode faltar
     """Um pedido como o cliente manda, com ou sem id."""
 
     id: str
 
 
-class Pedido(Compra):
+class Pedido(_TodoPedido):
     """Um pedido que já entrou na loja. É um dicionário comum: pedido["id"], pedido["cep"]..."""
 
     id: str
@@ -38,12 +37,14 @@ class Pedido(Compra):
     motivo: str | None  # None até alguém recusar
 
 
-CENARIOS = {  # o cliente, o produto, a quantidade e o CEP
-    "sucesso": ("ana", "livro", 2, "01310-100"),
-    "sem-estoque": ("ana", "notebook", 3, "01310-100"),
-    "pagamento-recusado": ("bruno", "teclado", 1, "20040-002"),
-    "envio-recusado": ("carla", "caneca", 1, "69900-062"),
+CENARIOS = {  # de cada pedido, o cliente, o produto, a quantidade e o CEP
+    "sucesso": [("ana", "livro", 2, "01310-100")],
+    "sem-estoque": [("ana", "notebook", 3, "01310-100")],
+    "pagamento-recusado": [("bruno", "teclado", 1, "20040-002")],
+    "envio-recusado": [("carla", "caneca", 1, "69900-062")],
 }
+CENARIOS["todos"] = [pedido for (pedido,) in CENARIOS.values()]
+CENARIOS["disputa"] = [("carla", "notebook", 2, "01310-100"), ("ana", "notebook", 2, "01310-100")]
 ID = re.compile("[A-Za-z0-9._-]{1,64}")
 CEP = re.compile("[0-9]{5}-?[0-9]{3}")
 
@@ -54,25 +55,27 @@ def novo_pedido(cliente: str, produto: str, quantidade: int, cep: str) -> Pedido
     return {"cliente": cliente, "itens": [item], "cep": cep}
 
 
-def dar_ids(banco: Banco, pedidos: list[PedidoNovo]) -> Iterator[tuple[str, PedidoNovo]]:
-    """Devolve (id, pedido), um por vez. Grave cada um no banco de Pedidos antes de pedir o próximo.
+def dar_ids(banco: Banco, pedidos: list[PedidoNovo]) -> dict[str, PedidoNovo]:
+    """Devolve {id: pedido}, na mesma ordem. banco: o de Pedidos, em que nada é gravado.
 
-    Quem veio sem id ganha o próximo p-N livre. Um id que já existe fica de fora, com um aviso.
+    Quem veio sem id ganha o próximo p-N livre. Um id repetido fica de fora, com um aviso.
     """
     (gravados,) = banco.execute("SELECT count(*) FROM pedidos").fetchone()
     citados = {pedido.get("id") for pedido in pedidos}
     candidatos = (f"p-{numero}" for numero in count(gravados + 1))
     livres = (id for id in candidatos if id not in citados and not existe(banco, id))
+    por_id = {}
     repetidos = []
     for pedido in pedidos:
         if "id" not in pedido:
-            yield next(livres), pedido
-        elif existe(banco, pedido["id"]):
+            por_id[next(livres)] = pedido
+        elif pedido["id"] in por_id or existe(banco, pedido["id"]):
             repetidos.append(pedido["id"])
         else:
-            yield pedido["id"], pedido
+            por_id[pedido["id"]] = pedido
     if repetidos:
         dizer(abreviar(f"Pedidos que já existiam e ficam como estavam: {', '.join(repetidos)}"))
+    return por_id
 
 
 def existe(banco: Banco, id: str) -> bool:

@@ -1,13 +1,36 @@
 """Um diagrama de sequência em texto: uma raia (coluna) para cada um, e um passo em cada linha."""
 
 from collections.abc import Collection
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from comum.terminal import LARGURA, abreviar
 
 MARGEM = 11  # a coluna da primeira raia; antes dela vêm o id do pedido e o número do passo
-SINAL_COMUM, SINAL_DE_QUEDA = "●", "×"  # o que acontece dentro de uma raia
-TRACO_DE_IDA, TRACO_DE_VOLTA = "─", "═"  # o traço de uma seta
+
+Tipo = Literal[
+    # no 2PC
+    "pergunta",  # preparar
+    "sim",
+    "espera",  # por uma trava
+    "log",
+    "aviso",  # confirmar ou abortar
+    "feito",
+    "silencio",
+    # na saga; o terminal só desenha os eventos, e a simulação conta também o resto
+    "evento",
+    "evento-de-volta",  # vem depois de uma recusa
+    "recebe",
+    "trabalho",
+    "compensacao",
+    "repeticao",
+    "ack",
+    # nas duas lojas
+    "recusa",
+    "queda",
+    "reinicio",
+    "problema",  # algo deu errado, mas ninguém caiu
+]
+SINAIS: dict[Tipo, str] = {"espera": "○", "queda": "×", "problema": "!", "reinicio": "▲"}
 
 
 class Passo(NamedTuple):
@@ -15,17 +38,16 @@ class Passo(NamedTuple):
 
     pedido: str  # o id
     de: str
+    tipo: Tipo
     texto: str
     para: str = ""
-    sinal: str = ""  # SINAL_DE_QUEDA ou TRACO_DE_VOLTA, se não é um passo comum
     nota: str = ""  # um complemento do texto
     numero: int = 0  # 0 se o passo não é numerado
 
 
 def passo_de_queda(pedido: str, quem: str, quando: str) -> Passo:
     """Devolve o passo de --falha, igual nas duas lojas. quando: como "antes-de-gravar"."""
-    texto = f"{quem.capitalize()} cai {quando.replace('-', ' ')}"
-    return Passo(pedido, quem, texto, sinal=SINAL_DE_QUEDA)
+    return Passo(pedido, quem, "queda", f"{quem.capitalize()} cai {quando.replace('-', ' ')}")
 
 
 class Raias:
@@ -59,7 +81,7 @@ class Raias:
 
     def _ponto(self, linha: str, passo: Passo) -> str:
         coluna = self.colunas[passo.de]
-        linha = _sobrepor(linha, coluna, passo.sinal or SINAL_COMUM)
+        linha = _sobrepor(linha, coluna, SINAIS.get(passo.tipo, "●"))
         if passo.nota:  # depois da raia seguinte, para não cobrir a trava dela
             seguinte = min(outra for outra in self.colunas.values() if outra > coluna)
             linha = _ao_lado(linha, seguinte, seguinte, passo.nota)
@@ -76,7 +98,7 @@ class Raias:
             dentro, fora = "", dentro
         elif len(dentro) + 2 < comprimento:
             dentro = f" {dentro} "
-        haste = dentro.center(comprimento, passo.sinal or TRACO_DE_IDA)
+        haste = dentro.center(comprimento, "═" if passo.tipo == "evento-de-volta" else "─")
         linha = _sobrepor(linha, esquerda + 1, f"{haste}►" if origem < destino else f"◄{haste}")
         if linha[origem] == "│":
             linha = _sobrepor(linha, origem, "├" if origem < destino else "┤")

@@ -85,7 +85,8 @@ def morrer() -> NoReturn:
 
 def reais(centavos: int) -> str:
     """Formata um valor em centavos: 500000 vira "R$ 5.000,00"."""
-    return f"R$ {centavos // 100:,}".replace(",", ".") + f",{centavos % 100:02}"
+    inteiros, _, fracao = f"{centavos / 100:,.2f}".partition(".")
+    return f"R$ {inteiros.replace(',', '.')},{fracao}"
 
 
 def abreviar(texto: str, largura: int = LARGURA) -> str:

@@ -31,8 +31,8 @@ class Parte(NamedTuple):
 
     tabela: str  # tem a coluna `pedido`
     por_extenso: Callable[[Any], str]  # recebe a linha, que se lê como um dicionário
-    devido: Callable[[Any], str] | None = None  # a parte certa, a partir da linha de `pedidos`
-    invariante: str = ""  # a que falha se a parte não é a certa
+    parte_certa: Callable[[Any], str] | None = None  # recebe a linha de `pedidos`
+    invariante: str = "atomicidade"  # a que falha se a parte não é a certa
 
 
 def unidades(item: Any) -> str:
@@ -50,10 +50,17 @@ def cobranca(pedido: Any) -> str:
     return f"{reais(pedido['total'])} de {pedido['cliente']}"
 
 
+def pacote(envio: Any) -> str:
+    """Diz "um pacote". A tabela de Envio só deveria ter linhas do que foi despachado."""
+    if envio["situacao"] == "despachado":
+        return "um pacote"
+    return f"uma linha {envio['situacao']!r} em envios"
+
+
 PARTES = {  # um serviço novo entra no veredito com uma linha aqui
-    "estoque": Parte("reservas", unidades, devido=itens, invariante="estoque"),
-    "pagamentos": Parte("cobrancas", cobranca, devido=cobranca, invariante="dinheiro"),
-    "envio": Parte("envios", lambda envio: "um pacote"),
+    "estoque": Parte("reservas", unidades, parte_certa=itens, invariante="estoque"),
+    "pagamentos": Parte("cobrancas", cobranca, parte_certa=cobranca, invariante="dinheiro"),
+    "envio": Parte("envios", pacote, parte_certa=lambda pedido: "um pacote"),
 }
 
 # Cada consulta acha as contas que não fecham: o nome, o que saiu dela e o que os pedidos têm.
@@ -68,58 +75,64 @@ SALDO_ERRADO = """
 
 
 class Veredito(NamedTuple):
-    """Se todas as invariantes conferidas são verdadeiras, e as linhas que dizem isso."""
+    """O que `julgar` achou. Com as duas listas vazias, está tudo certo."""
 
-    tudo_certo: bool
-    texto: str
+    erros: list[tuple[str, str]]  # a invariante que falhou, e onde
+    esperando: list[str]  # os ids dos pedidos pendentes ou em dúvida
+
+    def linhas(self) -> list[str]:
+        """Devolve o veredito por extenso, com até três erros."""
+        if self.erros:
+            linhas = [f"Veredito: {nome} FALHA: {erro}" for nome, erro in self.erros[:3]]
+            if outros := [nome for nome, _ in self.erros[3:]]:
+                linhas.append(f"e mais {len(outros)}, de {', '.join(dict.fromkeys(outros))}")
+            return linhas
+        if len(self.esperando) > 1:
+            quantos = len(self.esperando)
+            return [f"Veredito: até aqui, nenhum erro, mas {quantos} pedidos ainda esperam"]
+        if self.esperando:
+            return ["Veredito: até aqui, nenhum erro, mas um pedido ainda espera"]
+        return ["Veredito: estoque, dinheiro, atomicidade, término: tudo certo"]
 
     def mostrar(self) -> None:
         """Escreve o veredito na tela."""
-        dizer(self.texto, "verde" if self.tudo_certo else "vermelho")
+        cor = "vermelho" if self.erros else "forte" if self.esperando else "verde"
+        dizer("\n".join(map(abreviar, self.linhas())), cor)
 
 
 def julgar(bancos: Bancos, duvidas: Duvidas, podem_esperar: bool) -> Veredito:
     """Confere as invariantes. podem_esperar: se um pedido pendente ou em dúvida é aceitável."""
-    esperando = [f"{id} continua pendente" for id in pendentes(bancos)]
-    esperando += [f"{id} continua em dúvida" for id in duvidas]
+    esperando = dict.fromkeys(duvidas, "em dúvida") | dict.fromkeys(pendentes(bancos), "pendente")
     erros = list(_erros_nas_contas(bancos))
     for nome in PARTES:
         if nome in bancos:
             erros += _erros_na_parte(bancos, nome, duvidas)
     if not podem_esperar:
-        erros += [("término", erro) for erro in esperando]
-    if erros:
-        linhas = [abreviar(f"Veredito: {nome} FALHA: {erro}") for nome, erro in erros[:3]]
-        if len(erros) > 3:
-            invariantes = ", ".join(dict.fromkeys(nome for nome, _ in erros[3:]))
-            linhas.append(f"e mais {len(erros) - 3}, de {invariantes}")
-        return Veredito(False, "\n".join(linhas))
-    if esperando:
-        return Veredito(True, "Veredito: até aqui, estoque, dinheiro e atomicidade: tudo certo")
-    return Veredito(True, "Veredito: estoque, dinheiro, atomicidade, término: tudo certo")
+        erros += [("término", f"{id} continua {como}") for id, como in esperando.items()]
+    return Veredito(erros, list(esperando))
 
 
 def _erros_nas_contas(bancos: Bancos) -> Iterator[tuple[str, str]]:
     for produto, saiu, reservado in bancos["estoque"].execute(ESTOQUE_ERRADO):
         yield "estoque", f"{produto}: saíram {saiu}, e os pedidos têm {reservado}"
     for cliente, saiu, cobrado in bancos["pagamentos"].execute(SALDO_ERRADO):
-        yield "dinheiro", f"{cliente}: saíram {saiu} centavos, e os pedidos têm {cobrado}"
+        yield "dinheiro", f"{cliente}: saíram {reais(saiu)}, e os pedidos têm {reais(cobrado)}"
 
 
 def _erros_na_parte(bancos: Bancos, nome: str, duvidas: Duvidas) -> Iterator[tuple[str, str]]:
     """Compara cada pedido com o que o banco `nome` guarda dele."""
     pedidos = _linhas(bancos["pedidos"], "SELECT * FROM pedidos")  # a leitura é deste instante
     guardado = _guardado(bancos, nome)
-    _, _, devido, invariante = PARTES[nome]
+    _, _, parte_certa, invariante = PARTES[nome]
     for pedido in pedidos:
         id, estado = pedido["pedido"], pedido["estado"]
         parte = guardado.pop(id, "")
-        if parte and devido and parte != devido(pedido):
-            yield invariante, f"{id} deveria ter {devido(pedido)}, e tem {parte}"
         if estado == "concluido" and not parte and nome not in duvidas.get(id, []):
             yield "atomicidade", f"{id} foi concluído, e {nome.capitalize()} não tem nada"
         if estado == "cancelado" and parte:
             yield "atomicidade", f"{id} foi cancelado, e {nome.capitalize()} tem {parte}"
+        elif parte and parte_certa and parte != parte_certa(pedido):
+            yield invariante, f"{id} deveria ter {parte_certa(pedido)}, e tem {parte}"
     for id in guardado:
         if not existe(bancos["pedidos"], id):  # se existe, chegou depois da leitura
             yield "atomicidade", f"{id} está em {nome.capitalize()}, e não em Pedidos"

@@ -74,8 +74,9 @@ class Fila:
         return [self.entregues.popleft() for _ in range(min(LOTE, len(self.entregues)))]
 
     def ack(self, eventos: list[Evento]) -> None:
-        """Deixa a fila esquecer o último destes eventos e todos os que ela entregou antes."""
-        self.canal.basic_ack(eventos[-1].delivery_tag, multiple=True)
+        """Deixa a fila esquecer estes eventos."""
+        for evento in eventos:
+            self.canal.basic_ack(evento.delivery_tag)
 
     def _ao_chegar(
         self, canal: Channel, entrega: Basic.Deliver, propriedades: BasicProperties, corpo: bytes

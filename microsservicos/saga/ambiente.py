@@ -39,32 +39,35 @@ def pasta_da_saga(dados: Path | None) -> Pasta:
 
 
 def nome_da_loja(pasta: Pasta) -> str:
-    """Devolve o nome da loja. Uma pasta nova ganha o que está em LOJA, ou um sorteado."""
+    """Devolve o nome da loja. Uma pasta nova ganha o que está em LOJA, ou um sorteado.
+
+    Encerra o programa se a pasta já tem um nome, e LOJA pede outro.
+    """
     nome_novo = nome_escolhido() or f"loja-{os.urandom(3).hex()}"
     with closing(pasta.abrir(ARQUIVO_DO_NOME, "CREATE TABLE IF NOT EXISTS nomes (nome)")) as banco:
         banco.execute("INSERT OR IGNORE INTO nomes (rowid, nome) VALUES (1, ?)", (nome_novo,))
-        return str(banco.execute("SELECT nome FROM nomes").fetchone()[0])
+        nome: str = banco.execute("SELECT nome FROM nomes").fetchone()[0]
+    if nome_escolhido() not in ("", nome):
+        sair_com_erro(f"{pasta.caminho} é da loja {nome}. Para LOJA={nome_novo}, use outra pasta")
+    return nome
 
 
-def abrir_servico(
-    nome: str, tabelas: str, ouve: Mapping[str, Tratador], dados: Path | None
-) -> Servico:
+def abrir_servico(nome: str, tabelas: str, ouve: Mapping[str, Tratador], pasta: Pasta) -> Servico:
     """Devolve o serviço, com o banco dele. Encerra o programa se `ouve` discorda de EVENTOS."""
     try:
         conferir_servico(nome, ouve)
     except ValueError as erro:
         sair_com_erro(str(erro))
-    pasta = pasta_da_saga(dados)
     nome_da_loja(pasta)  # uma pasta nova ganha o nome antes de ganhar um banco
     return Servico(nome, ouve, pasta.abrir(f"{nome}.db", tabelas + RESPOSTAS))
 
 
-def ouvir_entrada(passo: bool = False) -> threading.Event:
-    """Devolve um Event que cada Enter marca. Quando a entrada acaba, o programa também acaba.
+def ouvir_entrada(passo: bool = False) -> threading.Event | None:
+    """Com --passo, devolve um Event que cada Enter marca. Se a entrada acaba, o programa acaba.
 
     Só lê a entrada com --passo ou sob o lançador. Ali, ela é um pipe, que acaba quando ele morre.
     """
     enter = threading.Event()
     if passo or DO_LANCADOR:
         ler_linhas(ao_ler=lambda linha: enter.set(), ao_acabar=lambda: os._exit(0))
-    return enter
+    return enter if passo else None

@@ -1,6 +1,6 @@
 """O desenho da saga. Este arquivo só desenha, e você pode pular."""
 
-from comum.raias import TRACO_DE_VOLTA, Passo, Raias, passo_de_queda
+from comum.raias import Passo, Raias, Tipo, passo_de_queda
 from comum.terminal import POUCOS, dizer
 from saga.ambiente import DO_LANCADOR
 from saga.coreografia import EVENTOS, SERVICOS, Evento
@@ -13,10 +13,10 @@ def passos_de(evento: Evento) -> list[Passo]:
     id, motivo = evento.id_do_pedido, evento.pedido["motivo"]
     publicador, ouvintes = EVENTOS[evento.tipo]
     texto = f"{evento.tipo}*" if evento.causa_repetida else evento.tipo
+    tipo: Tipo = "evento-de-volta" if motivo else "evento"
     if not ouvintes:
-        return [Passo(id, publicador, f"{texto}: {motivo}" if motivo else texto)]
-    traco = TRACO_DE_VOLTA if motivo else ""
-    return [Passo(id, publicador, texto, ouvinte, traco) for ouvinte in ouvintes]
+        return [Passo(id, publicador, tipo, f"{texto}: {motivo}" if motivo else texto)]
+    return [Passo(id, publicador, tipo, texto, ouvinte) for ouvinte in ouvintes]
 
 
 class Diagrama:

@@ -25,6 +25,9 @@ Tratador = Callable[[Banco, Pedido], Evento]  # a função que trata um evento (
 class FilaDeEventos(Protocol):
     """O que um serviço precisa de uma fila. A do RabbitMQ está em mensageria/fila.py."""
 
+    def esperar(self) -> bool:
+        """Espera um pouco por um evento e diz se há algum para receber."""
+
     def receber(self) -> list[Evento]:
         """Devolve os eventos que já chegaram, que são um lote."""
 
@@ -32,7 +35,7 @@ class FilaDeEventos(Protocol):
         """Põe cada evento nas filas de quem o ouve."""
 
     def ack(self, eventos: list[Evento]) -> None:
-        """Deixa a fila esquecer estes eventos e todos os que ela entregou antes deles."""
+        """Deixa a fila esquecer estes eventos."""
 
 
 class Servico:
@@ -45,17 +48,27 @@ class Servico:
         self.nome = nome
         self.ouve = ouve
         self.banco = banco
+        self.ultimo_aberto = 0  # em Pedidos, o rowid do último pedido cuja saga foi aberta
+
+    def dar_uma_volta(self, fila: FilaDeEventos) -> None:
+        """É o que o programa de um serviço repete, até morrer."""
+        self.abrir_sagas(fila)
+        if fila.esperar():
+            self.processar_lote(fila)
 
     def processar_lote(self, fila: FilaDeEventos) -> None:
-        """Trata os eventos que chegaram à fila. Há pelo menos um, e quase sempre só um."""
+        """Trata os eventos que chegaram à fila. Há pelo menos um, e quase sempre só um.
+
+        Com a fila cheia, o lote divide um COMMIT. Sem lotes, a saga andaria a um décimo do ritmo.
+        """
 
         # 1. Receber. A fila guarda cada evento até o ack.
         eventos = fila.receber()
 
-        # 2. Responder. O trabalho e as respostas do lote inteiro são
+        # 2. Gravar. O trabalho e as respostas do lote inteiro são
         # gravados juntos. Se o programa morre antes, nada é gravado.
         with transacao(self.banco):
-            respostas = [self.responder(evento) for evento in eventos]
+            respostas = [self.agir_uma_vez(evento) for evento in eventos]
 
         # 3. Publicar as respostas, até as de eventos repetidos, porque
         # este serviço pode ter morrido aqui, antes de publicar.
@@ -64,7 +77,7 @@ class Servico:
         # 4. Ack. Só agora a fila pode esquecer os eventos.
         fila.ack(eventos)
 
-    def responder(self, evento: Evento) -> Evento:
+    def agir_uma_vez(self, evento: Evento) -> Evento:
         """Só age na primeira vez que o evento chega. Depois, devolve a resposta que anotou."""
         anotada = self.anotada(evento.id)
         if anotada:
@@ -72,6 +85,30 @@ class Servico:
         resposta = self.agir(evento)
         self.anotar(evento.id, resposta)
         return resposta
+
+    def recuperar(self, fila: FilaDeEventos) -> None:
+        """Roda a cada conexão com o RabbitMQ. É o par do `recuperar` do 2PC.
+
+        Quase não há o que fazer, porque a fila entrega de novo o que ficou sem ack. Mas o RabbitMQ
+        pode ter perdido tudo. Por isso Pedidos abre outra vez a saga de todo pedido pendente, e
+        quem já fez a sua parte só repete a resposta.
+        """
+        self.ultimo_aberto = 0
+        self.abrir_sagas(fila)
+
+    def abrir_sagas(self, fila: FilaDeEventos) -> None:
+        """Em Pedidos, publica o pedido.criado dos pendentes que vieram depois de `ultimo_aberto`."""
+        if self.nome != "pedidos":
+            return
+        consulta = """
+            SELECT pedidos.rowid, evento, corpo FROM pedidos JOIN respostas ON causa = pedido
+             WHERE pedidos.rowid > ? AND estado = 'pendente' ORDER BY pedidos.rowid"""
+        eventos = []
+        for rowid, id, corpo in self.banco.execute(consulta, (self.ultimo_aberto,)):
+            eventos.append(Evento(id, corpo))
+            self.ultimo_aberto = rowid
+        if eventos:
+            fila.publicar(eventos)
 
     def agir(self, evento: Evento) -> Evento:
         """Chama a função que trata este evento e devolve a resposta dela.

@@ -41,10 +41,13 @@ def _conferir_tipo(resposta: object, tipos: list[str]) -> None:
         raise ValueError(
             f"a função devolveu {resposta!r:.60}. Termine-a com return novo_evento(TIPO, pedido)"
         )
+    if resposta.tipo not in EVENTOS:
+        raise ValueError(f"{resposta.tipo} não está {NA_TABELA}. Acrescente-o ou corrija o nome")
     if resposta.tipo not in tipos:
+        conselhos = [*(f"use {tipo}" for tipo in tipos), "corrija a tabela"]
         raise ValueError(
             f"a resposta {resposta.tipo} precisa ser deste serviço e estar abaixo da pergunta "
-            f"{NA_TABELA}. Use {' ou '.join([*tipos, 'um evento novo'])}"
+            f"{NA_TABELA}: {' ou '.join(conselhos)}"
         )
 
 

@@ -12,13 +12,18 @@ class Diagrama:
     def __init__(self, participantes: list[Participante]):
         self.participantes = participantes
         self.raias = Raias([COORDENADOR, *(quem.nome for quem in participantes)])
+        self.recomecar(pedidos_juntos=False)
+
+    def recomecar(self, pedidos_juntos: bool) -> None:
+        """Começa outro desenho. pedidos_juntos: se os passos de vários pedidos vão se misturar."""
+        self.pedidos_juntos = pedidos_juntos
         self.ultimo_pedido = ""
 
     def desenhar(self, passo: Passo) -> str:
-        """Devolve a linha do passo. Antes de cada pedido, vêm também os nomes das raias."""
-        travados = [quem.nome for quem in self.participantes if quem.travas()]
+        """Devolve a linha do passo. Os nomes das raias vêm antes de cada pedido, ou uma vez só."""
+        travados = [quem.nome for quem in self.participantes if quem.travas.por_pedido()]
         linha = self.raias.linha(passo, travados)
-        if passo.pedido == self.ultimo_pedido:
+        anterior, self.ultimo_pedido = self.ultimo_pedido, passo.pedido
+        if anterior == passo.pedido or (anterior and self.pedidos_juntos):
             return linha
-        self.ultimo_pedido = passo.pedido
         return f"{self.raias.cabecalho()}\n{linha}"

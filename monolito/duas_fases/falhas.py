@@ -1,4 +1,4 @@
-"""O caminho entre o coordenador e os participantes, onde agem --falha, --cair-em e --passo.
+"""O caminho entre o coordenador e os participantes: --falha, --cair-em, --latencia e --passo.
 
 Aqui, uma mensagem é uma chamada de função, e cada uma é um passo do desenho. Um participante que
 caiu não atende mais nenhuma, e quem chama recebe SemResposta na hora. Numa rede de verdade, o
@@ -11,43 +11,52 @@ from abc import ABC, abstractmethod
 from argparse import Namespace
 from pathlib import Path
 
-from comum.opcoes import Queda
+from comum.opcoes import QuemCai
 from comum.pedido import Pedido
-from comum.raias import SINAL_DE_QUEDA, Passo, passo_de_queda
+from comum.raias import Passo, Tipo, passo_de_queda
 from comum.terminal import dizer, morrer, perguntar, sair_com_erro
 from duas_fases.diagrama import COORDENADOR, Diagrama
 from duas_fases.log import Log
 from duas_fases.participante import Participante, Recusa, SemResposta
+from duas_fases.revezamento import Revezamento
+from duas_fases.travas import Trava
 
 
 class Rede(ABC):
-    """Numera os passos e lembra quem caiu. queda e cair_em: os valores de --falha e --cair-em."""
+    """Numera os passos e lembra quem caiu. quem_cai: o valor de --falha. latencia: segundos."""
 
-    def __init__(self, queda: Queda | None, cair_em: int | None):
-        self.queda = queda
-        self.cair_em = cair_em
-        self.fora_do_ar = queda.quem if queda and not queda.quando else ""
-        self.passos = 0
-        self.sem_desenho = False  # com muitos pedidos, só um passo em que alguém cai é acompanhado
+    def __init__(self, quem_cai: QuemCai | None, latencia: float = 0):
+        self.quem_cai = quem_cai
+        self.latencia = latencia
+        self.revezamento = Revezamento()
+        self.fora_do_ar = quem_cai.quem if quem_cai and not quem_cai.quando else ""
+        self.numerar_do_comeco(cair_em=None)
 
     @abstractmethod
     def acompanhar(self, passo: Passo) -> None:
-        """É chamado a cada passo, que o terminal desenha e a simulação registra."""
+        """É chamado a cada passo, que o terminal desenha e a simulação conta."""
 
-    def comecar_pedidos(self, sem_desenho: bool) -> None:
-        """Depois da recuperação, a numeração dos passos recomeça."""
+    def numerar_do_comeco(self, cair_em: int | None, sem_desenho: bool = False) -> None:
+        """O próximo passo é o 1. sem_desenho: se só são acompanhados aqueles em que alguém cai."""
         self.passos = 0
+        self.cair_em = cair_em
         self.sem_desenho = sem_desenho
 
-    def dar_passo(self, id: str, de: str, texto: str, para: str = "", nota: str = "") -> None:
+    def dar_passo(
+        self, id: str, de: str, tipo: Tipo, texto: str, para: str = "", nota: str = ""
+    ) -> None:
         """Conta mais um passo do pedido `id`."""
         self.passos += 1
         if not self.sem_desenho or self.passos == self.cair_em:
-            self.acompanhar(Passo(id, de, texto, para, nota=nota, numero=self.passos))
+            self.acompanhar(Passo(id, de, tipo, texto, para, nota, self.passos))
+
+    def levar_mensagem(self) -> None:
+        """Enquanto a mensagem de um pedido viaja, os outros pedidos andam."""
+        self.revezamento.ceder(self.latencia)
 
     def talvez_derrubar(self, id: str, quem: str, quando: str) -> None:
         """Tira o participante do ar, até o fim do programa, se é ele e é agora que --falha pede."""
-        if self.queda == (quem, quando) and not self.fora_do_ar:
+        if self.quem_cai == (quem, quando) and not self.fora_do_ar:
             self.fora_do_ar = quem
             self.acompanhar(passo_de_queda(id, quem, quando))
 
@@ -59,35 +68,36 @@ class Rede(ABC):
 class ParticipanteNaRede(Participante):
     """Um participante como o coordenador o vê. Qualquer mensagem pode levantar SemResposta."""
 
-    def __init__(self, participante: Participante, rede: Rede):
-        super().__init__(participante.nome, participante.negocio, participante.banco)
+    def __init__(self, quem: Participante, rede: Rede):
+        super().__init__(quem.nome, quem.negocio, quem.banco, rede.revezamento)
         self.rede = rede
         self.silencio = f"{self.nome.capitalize()} não responde"
 
     def preparar(self, pedido: Pedido) -> None:
         """Pede o voto. É só aqui que alguém cai, num dos três momentos de --falha."""
         id = pedido["id"]
-        self.rede.dar_passo(id, COORDENADOR, "preparar", para=self.nome)
+        self.rede.dar_passo(id, COORDENADOR, "pergunta", "preparar", para=self.nome)
+        self.rede.levar_mensagem()
         self.rede.talvez_derrubar(id, self.nome, "antes-de-gravar")
         self._exigir_que_esteja_no_ar(id)
         try:
             super().preparar(pedido)
         except Recusa as recusa:
-            self._votar(id, "NÃO", nota=str(recusa))
+            self._votar(id, "recusa", "NÃO", str(recusa))
             raise
-        self._votar(id, "SIM", nota=f"trava {', '.join(self.negocio.o_que_trava(pedido))}")
+        self._votar(id, "sim", "SIM", f"trava {', '.join(self.negocio.o_que_trava(pedido))}")
 
     def confirmar(self, id: str) -> None:
         """Leva o aviso e traz o `feito`, que os livros chamam de ack."""
-        self._avisar(id, "confirmar")
+        self._levar_aviso(id, "confirmar")
         super().confirmar(id)
-        self._responder(id, "feito")
+        self._trazer_feito(id)
 
     def abortar(self, id: str, motivo: str) -> None:
         """Leva o aviso e traz o `feito`."""
-        self._avisar(id, "abortar")
+        self._levar_aviso(id, "abortar")
         super().abortar(id, motivo)
-        self._responder(id, "feito")
+        self._trazer_feito(id)
 
     def promessas(self) -> dict[str, Pedido]:
         """Pergunta o que ficou em dúvida. Isto não é um passo do desenho."""
@@ -95,22 +105,32 @@ class ParticipanteNaRede(Participante):
             raise SemResposta(self.silencio)
         return super().promessas()
 
-    def _votar(self, id: str, voto: str, nota: str) -> None:
+    def ao_esperar(self, id: str, trava: Trava) -> None:
+        """A espera é um passo do desenho."""
+        self.rede.dar_passo(
+            id, self.nome, "espera", f"espera {trava.pedido} soltar {trava.recurso}"
+        )
+
+    def _votar(self, id: str, tipo: Tipo, voto: str, nota: str) -> None:
         self.rede.talvez_derrubar(id, self.nome, "antes-de-responder")
-        self._responder(id, voto, nota)
+        self._exigir_que_esteja_no_ar(id)
+        self.rede.dar_passo(id, self.nome, tipo, voto, COORDENADOR, nota)
         self.rede.talvez_derrubar(id, self.nome, "depois-de-responder")
+        self.rede.levar_mensagem()
 
-    def _avisar(self, id: str, aviso: str) -> None:
-        self.rede.dar_passo(id, COORDENADOR, aviso, para=self.nome)
+    def _levar_aviso(self, id: str, aviso: str) -> None:
+        self.rede.dar_passo(id, COORDENADOR, "aviso", aviso, para=self.nome)
+        self.rede.levar_mensagem()
         self._exigir_que_esteja_no_ar(id)
 
-    def _responder(self, id: str, resposta: str, nota: str = "") -> None:
+    def _trazer_feito(self, id: str) -> None:
         self._exigir_que_esteja_no_ar(id)
-        self.rede.dar_passo(id, self.nome, resposta, para=COORDENADOR, nota=nota)
+        self.rede.dar_passo(id, self.nome, "feito", "feito", para=COORDENADOR)
+        self.rede.levar_mensagem()
 
     def _exigir_que_esteja_no_ar(self, id: str) -> None:
         if not self.rede.responde(self.nome):
-            self.rede.dar_passo(id, COORDENADOR, self.silencio)
+            self.rede.dar_passo(id, COORDENADOR, "silencio", self.silencio)
             raise SemResposta(self.silencio)
 
 
@@ -124,13 +144,13 @@ class LogComPassos(Log):
     def decidir(self, id: str) -> None:
         """Grava primeiro, para que uma morte neste passo já encontre a decisão no disco."""
         super().decidir(id)
-        self.rede.dar_passo(id, COORDENADOR, "CONFIRMAR", nota="no log")
+        self.rede.dar_passo(id, COORDENADOR, "log", "CONFIRMAR", nota="no log")
 
     def decidiu(self, id: str) -> bool:
         """Consulta o log e mostra o que achou."""
         decidido = super().decidiu(id)
         texto = "o log tem CONFIRMAR" if decidido else "não há decisão gravada: ABORTAR"
-        self.rede.dar_passo(id, COORDENADOR, texto)
+        self.rede.dar_passo(id, COORDENADOR, "log", texto)
         return decidido
 
 
@@ -138,7 +158,7 @@ class RedeNoTerminal(Rede):
     """A rede do programa de verdade. opcoes: as de app.py. para_voltar: o comando que recupera."""
 
     def __init__(self, opcoes: Namespace, diagrama: Diagrama, para_voltar: str):
-        super().__init__(opcoes.falha, opcoes.cair_em)
+        super().__init__(opcoes.falha, latencia=(opcoes.latencia or 0) / 1000)
         self.espera_enter = opcoes.passo
         self.diagrama = diagrama
         self.para_voltar = para_voltar
@@ -146,7 +166,7 @@ class RedeNoTerminal(Rede):
     def acompanhar(self, passo: Passo) -> None:
         """Desenha o passo. Depois morre ou espera um Enter, se as opções pedem."""
         linha = self.diagrama.desenhar(passo)
-        if passo.sinal == SINAL_DE_QUEDA:
+        if passo.tipo == "queda":
             dizer(linha, "vermelho")
         elif passo.numero == self.cair_em:
             dizer(linha)

@@ -5,6 +5,7 @@ a recuperação vai perguntar por ela outra vez.
 """
 
 import os
+from codecs import BOM_UTF8
 from pathlib import Path
 
 
@@ -21,9 +22,9 @@ class Log:
         disco, e que precisa chegar antes de alguém agir por causa dela.
         """
         self.arquivo = open(self.caminho, "ab")
-        _, _, meia_linha = self.caminho.read_bytes().rpartition(b"\n")
-        if meia_linha:
-            self.forcar(" (linha cortada)")
+        _, _, linha_sem_fim = self.caminho.read_bytes().rpartition(b"\n")
+        if linha_sem_fim:
+            self.forcar("")  # senão, a próxima decisão seria escrita na mesma linha
         os.fsync(self.arquivo.fileno())
 
     def decidir(self, id: str) -> None:
@@ -41,6 +42,6 @@ class Log:
         os.fsync(self.arquivo.fileno())
 
     def linhas(self) -> list[str]:
-        """Devolve as linhas inteiras, menos as vazias. Uma queda de energia pode deixar lixo."""
-        *inteiras, _ = self.caminho.read_bytes().decode(errors="replace").split("\n")
-        return [linha.strip() for linha in inteiras if linha.strip()]
+        """Devolve as linhas, menos as vazias, mesmo que um editor tenha salvado o arquivo."""
+        linhas = self.caminho.read_bytes().removeprefix(BOM_UTF8).splitlines()
+        return [linha.decode(errors="replace") for linha in linhas if linha]

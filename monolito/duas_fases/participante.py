@@ -9,10 +9,12 @@ from typing import Protocol
 
 from comum.banco import Banco, transacao
 from comum.pedido import Pedido
+from duas_fases.revezamento import Revezamento
+from duas_fases.travas import Trava, Travas
 
 PROMESSAS = """
 CREATE TABLE IF NOT EXISTS promessas (  -- corpo: o pedido inteiro, em JSON
-    pedido TEXT PRIMARY KEY, corpo TEXT NOT NULL);
+    pedido TEXT PRIMARY KEY, corpo TEXT NOT NULL) WITHOUT ROWID;
 """
 
 
@@ -45,18 +47,24 @@ class Negocio(Protocol):
 class Participante:
     """Um negócio com o banco dele, pronto para votar e obedecer ao coordenador."""
 
-    def __init__(self, nome: str, negocio: Negocio, banco: Banco):
+    def __init__(self, nome: str, negocio: Negocio, banco: Banco, revezamento: Revezamento):
         self.nome = nome
         self.negocio = negocio
         self.banco = banco
+        self.travas = Travas(banco, revezamento)
 
     def preparar(self, pedido: Pedido) -> None:
         """Fase 1. Grava a promessa no disco, o que é votar SIM, ou levanta Recusa, que é o NÃO."""
+        id = pedido["id"]
+        if self.promessa(id):  # a pergunta veio de novo, e o voto é o mesmo
+            return
+        recursos = self.negocio.o_que_trava(pedido)
+        if trava := self.travas.esperar(id, recursos, self.ao_esperar):
+            raise Recusa(f"{trava.recurso} travado por {trava.pedido}, em dúvida")
         with transacao(self.banco):
-            self.recusar_travado(pedido)
+            self.travas.pegar(id, recursos)
             self.negocio.prometer(self.banco, pedido)
-            corpo = json.dumps(pedido)
-            self.banco.execute("INSERT INTO promessas VALUES (?, ?)", (pedido["id"], corpo))
+            self.banco.execute("INSERT INTO promessas VALUES (?, ?)", (id, json.dumps(pedido)))
 
     # A fase 2 é idempotente, porque cumprir e apagar a promessa são uma transação só. Ela não
     # espera pelo disco, então pode sumir numa queda de energia. Nesse caso, a promessa reaparece,
@@ -81,25 +89,18 @@ class Participante:
         linhas = self.banco.execute("SELECT pedido, corpo FROM promessas")
         return {id: json.loads(corpo) for id, corpo in linhas}
 
-    def retirar_promessa(self, id: str) -> Pedido | None:
-        """Apaga a promessa e devolve o pedido dela, ou None se não havia promessa."""
+    def promessa(self, id: str) -> Pedido | None:
+        """Devolve o pedido que foi prometido com este id, ou None se não há essa promessa."""
         linha = self.banco.execute("SELECT corpo FROM promessas WHERE pedido = ?", (id,)).fetchone()
-        self.banco.execute("DELETE FROM promessas WHERE pedido = ?", (id,))
         return json.loads(linha[0]) if linha else None
 
-    def travas(self) -> dict[str, list[str]]:
-        """Devolve {id de um pedido em dúvida: o que ele trava}, como {"p-1": ["livro"]}."""
-        # Não usa `promessas`, que é uma mensagem do coordenador e pode ficar sem resposta.
-        linhas = self.banco.execute("SELECT pedido, corpo FROM promessas")
-        return {id: self.negocio.o_que_trava(json.loads(corpo)) for id, corpo in linhas}
+    def retirar_promessa(self, id: str) -> Pedido | None:
+        """Apaga a promessa, solta as travas e devolve o pedido, ou None se não havia promessa."""
+        pedido = self.promessa(id)
+        if pedido:
+            self.banco.execute("DELETE FROM promessas WHERE pedido = ?", (id,))
+            self.travas.soltar(id)
+        return pedido
 
-    def recusar_travado(self, pedido: Pedido) -> None:
-        """Levanta Recusa se um pedido em dúvida trava algo de que este pedido precisa.
-
-        Como os pedidos vêm um de cada vez, isso só acontece depois de uma falha. Recusar em vez de
-        esperar evita o deadlock.
-        """
-        for id, travados in self.travas().items():
-            for recurso in self.negocio.o_que_trava(pedido):
-                if recurso in travados:
-                    raise Recusa(f"{recurso} travado por {id}, em dúvida")
+    def ao_esperar(self, id: str, trava: Trava) -> None:
+        """É chamado quando o pedido `id` começa a esperar por uma trava. Só o desenho usa isto."""

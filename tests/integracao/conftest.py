@@ -18,9 +18,8 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 @pytest.fixture
 def maquina(tmp_path: Path) -> Iterator[Maquina]:
     """Uma máquina com uma pasta de dados vazia."""
-    maquina = Maquina(tmp_path)
-    yield maquina
-    maquina.desligar()
+    with Maquina(tmp_path) as maquina:
+        yield maquina
     for programa in maquina.programas:
         print(programa.tela)  # o pytest só mostra isto se o teste falhou
 
@@ -28,10 +27,9 @@ def maquina(tmp_path: Path) -> Iterator[Maquina]:
 @pytest.fixture(scope="session")
 def rabbitmq(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     """Um RabbitMQ para todos os testes: o que responde em RABBITMQ_URL, ou um ligado agora."""
-    servidor = Maquina(tmp_path_factory.mktemp("rabbitmq"))
-    servidor.iniciar(RABBITMQ, ate="pronto|usando o que responde")
-    yield
-    servidor.desligar()
+    with Maquina(tmp_path_factory.mktemp("rabbitmq")) as servidor:
+        servidor.iniciar(RABBITMQ, ate="pronto|usando o que responde")
+        yield
 
 
 @pytest.fixture

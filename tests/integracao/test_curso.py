@@ -92,7 +92,10 @@ def test_um_quinto_servico_entra_na_loja_e_na_pagina(maquina, rabbitmq, exercici
 @pytest.mark.longo
 def test_o_benchmark_mede_as_duas_lojas(maquina, rabbitmq):
     tela = python(maquina, "tests/desempenho.py", "--pedidos", "200")
-    assert re.findall(r"^(\w+) +\d+ pedidos por segundo", tela, re.M) == ["2PC", "saga"]
+    assert re.findall(r"(\w+) +\d+ pedidos por segundo", tela) == ["2PC", "saga"]
+    no_2pc, na_saga = re.search(r"mesmo produto +(\S+) s +(\S+) s", tela.replace(",", ".")).groups()
+    assert float(no_2pc) >= 4 and float(na_saga) >= 0.05  # menos do que isso, só sem o atraso
+    assert cabe_na_tela(tela)
 
 
 @pytest.mark.longo

@@ -50,6 +50,9 @@ def test_um_pedido_sem_id_nao_toma_o_de_outra_linha(maquina, porta, loja):
         f"{MONOLITO} --estado --limpar",
         f"{MONOLITO} --recuperar --cliente ana",
         f"{MONOLITO} --limp",
+        f"{MONOLITO} --simultaneos 101",
+        f"{MONOLITO} --latencia -1",
+        f"{MONOLITO} --recuperar --simultaneos 2",
         f"{MONOLITO} --falha pedidos",
         f"{LANCADOR} --ate-concluir --falha envio",
     ],
@@ -97,6 +100,15 @@ def test_com_loja_limpar_pede_um_nome_novo(maquina):
     maquina.rodar(ENVIAR)
     assert "LOJA" in maquina.recusa(f"{LANCADOR} --limpar")
     assert maquina.fins() == {"p-1": "pendente"}
+
+
+@pytest.mark.parametrize("comando", [ENVIAR, ESTOQUE, f"{LANCADOR} --estado"])
+def test_a_pasta_de_outra_loja_e_recusada(maquina, comando):
+    maquina.ambiente["LOJA"] = "aula1"
+    maquina.rodar(ENVIAR)
+    maquina.ambiente["LOJA"] = "aula2"
+    assert "é da loja aula1" in maquina.recusa(comando)
+    assert list(maquina.fins()) == ["p-1"]
 
 
 def test_quem_grava_espera_um_banco_ocupado_e_quem_so_mostra_nao(maquina):

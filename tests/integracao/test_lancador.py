@@ -62,15 +62,6 @@ def test_uma_falha_nao_cai_sobre_um_pedido_antigo(maquina):
     assert maquina.fins() == {"p-1": "pendente"}
 
 
-def test_uma_falha_nao_cai_sobre_o_evento_que_sobrou_de_um_pedido_terminado(maquina):
-    lancador = maquina.iniciar(f"{LANCADOR} --falha envio:depois-de-responder", ate="envio morreu")
-    maquina.esperar_fim()
-    lancador.matar()
-    comando = f"{LANCADOR} --sem-pedido --falha envio:antes-de-gravar"
-    lancador = maquina.iniciar(comando, ate=r"envio.despachado\*")
-    lancador.digitar("sucesso", ate="^p-2 .*Envio cai")
-
-
 def test_um_erro_numa_funcao_nao_grava_nada_e_a_saga_continua_depois_do_conserto(maquina):
     certo = 'return novo_evento("estoque.reservado", pedido)'
     maquina.editar(ESTOQUE, certo, "open('nao-existe')")

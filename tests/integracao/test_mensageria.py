@@ -4,12 +4,16 @@ import os
 import re
 import signal
 import socket
+import sys
 from contextlib import ExitStack
+from unittest.mock import Mock
 
 import pytest
+from pika.spec import Basic
 
 from mensageria.conexao import URL_PADRAO, SemConexao, conectar, ler_enderecos
 from mensageria.fila import Fila
+from mensageria.recibos import Recibos
 from programas import ENVIAR, LANCADOR, RABBITMQ, esperar, sucessos
 from saga.coreografia import SERVICOS, novo_evento
 
@@ -33,11 +37,11 @@ def test_quem_morre_recebe_de_novo_so_o_que_estava_sem_ack(fila_de):
     estoque = fila_de("estoque")
     estoque.publicar(criados("a", "b", "c", "d"))
     esperar(lambda: len(estoque.entregues) == 4, "quatro entregas")
-    estoque.ack(estoque.receber()[:2])
+    estoque.ack(estoque.receber()[1:3])
     estoque.canal.close()
     estoque = fila_de("estoque")
     esperar(lambda: len(estoque.entregues) >= 2, "duas entregas")
-    assert [evento.id_do_pedido for evento in estoque.receber()] == ["c", "d"]
+    assert [evento.id_do_pedido for evento in estoque.receber()] == ["a", "d"]
 
 
 def test_um_evento_e_persistente_e_leva_as_propriedades(fila_de):
@@ -72,6 +76,20 @@ def test_um_evento_que_a_fila_recusa_nao_conta_como_publicado(fila_de):
     pedidos.canal.queue_bind(cheia, pedidos.exchange, "pedido.criado")
     with pytest.raises(SemConexao, match="não aceitou"):
         pedidos.publicar(criados("a"))
+
+
+def test_um_recibo_de_parte_do_lote_nao_vale_para_o_resto():
+    recibos = Recibos(canal=Mock())  # um RabbitMQ de verdade só junta os recibos quando quer
+    recibos.chegaram.put(Basic.Ack(delivery_tag=2, multiple=True))
+    recibos.chegaram.put(Basic.Nack(delivery_tag=3))
+    with pytest.raises(SemConexao, match="não aceitou"):
+        recibos.esperar(3, conferir_conexao=lambda: pytest.fail("esperou um recibo que já veio"))
+
+
+def test_um_recibo_com_multiple_vale_para_as_mensagens_anteriores():
+    recibos = Recibos(canal=Mock())
+    recibos.chegaram.put(Basic.Ack(delivery_tag=3, multiple=True))
+    recibos.esperar(3, conferir_conexao=lambda: pytest.fail("esperou um recibo que já veio"))
 
 
 def test_um_servico_que_o_rabbitmq_esqueceu_percebe(fila_de):
@@ -135,3 +153,14 @@ def test_os_servicos_esperam_um_rabbitmq_que_dorme(isolada):
     os.kill(no, signal.SIGCONT)
     isolada.esperar_fim()
     assert isolada.vendas() == sucessos(1)
+
+
+@pytest.mark.so_linux
+@pytest.mark.longo
+def test_o_pytest_parado_com_sigterm_nao_deixa_nada_rodando(isolada):
+    um_teste = ["tests/integracao/test_servicos.py", "-m", "longo", "-k", "fila_cheia"]
+    # As pastas do outro pytest ficam dentro da nossa, e `processos` também acha o que veio delas.
+    outro = isolada.executar(sys.executable, "-m", "pytest", *um_teste)
+    esperar(lambda: isolada.processos("servico_envio") and isolada.processos("beam.smp"), "a loja")
+    outro.terminate()
+    esperar(lambda: not isolada.processos(), "o fim de todos os programas")

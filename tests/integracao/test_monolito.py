@@ -2,14 +2,16 @@
 
 import re
 import sys
+import time
 
 import pytest
 
-from comum.pedido import CENARIOS
+from comum.pedido import CENARIOS, novo_pedido
 from comum.terminal import MORTO
-from programas import MONOLITO, cabe_na_tela, esperar, sucessos
+from programas import MONOLITO, cabe_na_tela, em_linhas, esperar, sucessos
 
 LOJA = "monolito"
+DE_UM_PEDIDO = [nome for nome, pedidos in CENARIOS.items() if len(pedidos) == 1]
 
 
 def test_um_pedido_tem_17_passos_e_o_nono_mostra_as_quatro_travas(maquina):
@@ -20,7 +22,11 @@ def test_um_pedido_tem_17_passos_e_o_nono_mostra_as_quatro_travas(maquina):
 
 @pytest.mark.parametrize(
     "opcoes",
-    [*(f"--cenario {nome}" for nome in CENARIOS), "--passo", "--falha envio:depois-de-responder"],
+    [
+        *(f"--cenario {nome}" for nome in DE_UM_PEDIDO),
+        "--passo",
+        "--falha envio:depois-de-responder",
+    ],
 )
 def test_um_pedido_cabe_na_tela(maquina, opcoes):
     tela = maquina.rodar(f"{MONOLITO} {opcoes}", entrada="\n" * 17)
@@ -43,6 +49,25 @@ def test_depois_de_uma_morte_o_log_decide(maquina, passo, fim, vendas):
     assert (maquina.fins(LOJA), maquina.vendas(LOJA)) == ({"p-1": fim}, sucessos(vendas))
 
 
+def test_cair_em_conta_os_passos_do_pedido_e_nao_os_da_recuperacao(maquina):
+    for _ in range(2):
+        maquina.rodar(f"{MONOLITO} --cair-em 9", MORTO)
+    assert maquina.fins(LOJA) == {"p-1": "concluido", "p-2": "pendente"}
+
+
+def test_um_log_salvo_por_um_editor_continua_decidindo(maquina):
+    maquina.rodar(f"{MONOLITO} --cair-em 11", MORTO)
+    log = maquina.dados / "monolito/coordenador.log"
+    log.write_bytes(log.read_bytes().rstrip())
+    maquina.rodar(f"{MONOLITO} --recuperar")
+    assert maquina.vendas(LOJA) == sucessos(1)
+
+
+def test_com_uma_promessa_por_cumprir_o_veredito_nao_diz_tudo_certo(maquina):
+    tela = maquina.rodar(f"{MONOLITO} --falha pagamentos:depois-de-responder")
+    assert re.search("até aqui.*espera", tela) and "tudo certo" not in tela
+
+
 def test_um_pedido_em_duvida_barra_quem_quer_o_mesmo_produto(maquina):
     maquina.rodar(f"{MONOLITO} --cair-em 9", MORTO)
     assert "até aqui" in maquina.rodar(f"{MONOLITO} --cliente carla --sem-recuperar")
@@ -62,11 +87,13 @@ def test_so_um_programa_conduz_pedidos_numa_pasta(maquina):
     assert "outro programa" in maquina.recusa(MONOLITO)
 
 
-def test_kill_no_meio_de_muitos_pedidos_nao_deixa_nenhum_pela_metade(maquina):
+@pytest.mark.parametrize("simultaneos", [1, 20])
+def test_kill_no_meio_de_muitos_pedidos_nao_deixa_nenhum_pela_metade(maquina, simultaneos):
     maquina.abastecer(MONOLITO)
-    for vez in range(1, 6):
-        monolito = maquina.iniciar(f"{MONOLITO} --pedidos 10000", ate="^Recuperação")
-        esperar(lambda ate=20 * vez: len(maquina.fins(LOJA)) > ate, "mais pedidos")
+    for _ in range(4):
+        meta = len(maquina.fins(LOJA)) + 30
+        monolito = maquina.iniciar(f"{MONOLITO} --pedidos 10000 --simultaneos {simultaneos}")
+        esperar(lambda meta=meta: len(maquina.fins(LOJA)) > meta, "mais pedidos")
         monolito.matar()
     maquina.rodar(f"{MONOLITO} --recuperar")
     assert maquina.vendas(LOJA) == sucessos(list(maquina.fins(LOJA).values()).count("concluido"))
@@ -94,3 +121,66 @@ def test_o_comando_impresso_funciona_com_o_python_que_foi_digitado(maquina):
     assert comando.startswith("python3 ")
     maquina.terminar(maquina.executar("/bin/sh", "-c", comando))
     assert maquina.fins(LOJA) == {"p-1": "concluido"}
+
+
+# --- pedidos ao mesmo tempo ---
+
+
+def test_a_disputa_tem_um_cabecalho_uma_espera_e_sempre_o_mesmo_desenho(maquina):
+    telas = set()
+    for _ in range(2):
+        maquina.rodar(f"{MONOLITO} --limpar")
+        telas.add(maquina.rodar(f"{MONOLITO} --cenario disputa"))
+    (tela,) = telas
+    assert tela.count("pedido Coordenador") == tela.count("espera p-1 soltar notebook") == 1
+
+
+def test_quem_espera_ha_mais_tempo_passa_primeiro(maquina):
+    maquina.rodar(f"{MONOLITO} --produto teclado --quantidade 1 --pedidos 30 --simultaneos 7")
+    vendidos = [id for id, fim in maquina.fins(LOJA).items() if fim == "concluido"]
+    assert sorted(vendidos) == sorted(f"p-{numero}" for numero in range(1, 11))
+
+
+def compra(cliente, *produtos):
+    itens = [{"produto": produto, "quantidade": 1} for produto in produtos]
+    return {"cliente": cliente, "itens": itens, "cep": "01310-100"}
+
+
+def test_quem_espera_nao_segura_nenhuma_das_travas_que_pediu(maquina):
+    pedidos = compra("ana", "livro"), compra("carla", "caneca", "livro"), compra("bruno", "caneca")
+    tela = maquina.rodar(f"{MONOLITO} --arquivo - --simultaneos 3", entrada=em_linhas(*pedidos))
+    assert re.findall(r"^(p-\d) .*espera", tela, re.M) == ["p-2"]
+    assert set(maquina.fins(LOJA).values()) == {"concluido"}
+
+
+def test_uma_trava_abandonada_e_um_nao_mesmo_ao_lado_de_uma_que_vai_sair(maquina):
+    maquina.rodar(f"{MONOLITO} --cair-em 4", MORTO)
+    entrada = em_linhas(compra("bruno", "caneca"), compra("carla", "caneca", "livro"))
+    tela = maquina.rodar(f"{MONOLITO} --arquivo - --simultaneos 2 --sem-recuperar", entrada=entrada)
+    assert "○" not in tela
+    assert maquina.fins(LOJA)["p-3"] == "livro travado por p-1, em dúvida"
+
+
+def test_o_mesmo_id_duas_vezes_e_um_pedido_so(maquina):
+    entrada = em_linhas(*[novo_pedido(*CENARIOS["sucesso"][0]) | {"id": "meu"}] * 2)
+    assert "já existiam" in maquina.rodar(
+        f"{MONOLITO} --arquivo - --simultaneos 2", entrada=entrada
+    )
+    assert maquina.vendas(LOJA) == sucessos(1)
+
+
+def test_com_latencia_cada_uma_das_16_mensagens_demora(maquina):
+    inicio = time.monotonic()
+    maquina.rodar(f"{MONOLITO} --latencia 60")
+    assert time.monotonic() - inicio > 16 * 0.060
+
+
+def test_o_fim_da_entrada_num_pedido_encerra_todos(maquina):
+    tela = maquina.rodar(f"{MONOLITO} --cenario disputa --passo", status=2, entrada="\n" * 7)
+    assert re.findall(r"^p-\d +(\d+)", tela, re.M)[-1] == "8"
+
+
+def test_um_erro_num_pedido_encerra_todos_e_a_recuperacao_termina_o_trabalho(maquina):
+    maquina.editar("monolito/envio.py", "SEM_ENTREGA):", "SEM_ENTREGA + ERRO):")
+    assert "NameError" in maquina.rodar(f"{MONOLITO} --cenario disputa --pedidos 3", status=1)
+    assert "tudo certo" in maquina.rodar(f"{MONOLITO} --recuperar")

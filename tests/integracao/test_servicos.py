@@ -58,6 +58,14 @@ def test_um_evento_sem_propriedades_serve_e_repetido_so_e_tratado_uma_vez(maquin
     assert maquina.sql("microsservicos/estoque", "SELECT * FROM reservas") == [("p-1", "livro", 2)]
 
 
+def test_no_seu_terminal_um_servico_so_cai_num_evento_a_que_nao_respondeu(maquina):
+    maquina.iniciar(PEDIDOS)
+    maquina.rodar(f"{ESTOQUE} --falha antes-de-responder", MORTO)
+    estoque = maquina.iniciar(f"{ESTOQUE} --falha antes-de-gravar", ate=r"estoque.reservado\*")
+    maquina.rodar(ENVIAR)
+    assert re.search("^p-2 .*Estoque cai", maquina.terminar(estoque, MORTO), re.M)
+
+
 def test_o_que_o_servico_nao_entende_vai_para_as_mortas_e_ele_segue(maquina, canal):
     estoque = maquina.iniciar_servico("estoque")
     nome = nome_da_loja(estoque)

@@ -12,7 +12,7 @@ PODE_IMPORTAR = {  # além da biblioteca padrão e de comum/
     "monolito/duas_fases": {"duas_fases"},
     "microsservicos/saga": {"saga"},
     "microsservicos/mensageria": {"saga", "mensageria", "pika"},
-    "microsservicos": {"saga", "mensageria"},
+    "microsservicos": {"saga", "mensageria", "principal"},
     ".": {"saga", "mensageria"},
 }
 

@@ -26,6 +26,12 @@ def test_quem_encerra_a_transacao_no_meio_nao_grava_nada(banco, engano):
     assert banco.execute("SELECT * FROM numeros").fetchall() == []
 
 
+def test_com_o_disco_cheio_o_erro_diz_a_causa(banco):
+    banco.execute("PRAGMA max_page_count = 3")
+    with pytest.raises(Exception, match="disk is full"), transacao(banco):
+        banco.execute("INSERT INTO numeros VALUES (zeroblob(100000))")
+
+
 @pytest.mark.parametrize("forcada, synchronous", [(True, 2), (False, 1)])
 def test_so_uma_transacao_forcada_espera_pelo_disco(banco, forcada, synchronous):
     with transacao(banco, forcada):
@@ -51,12 +57,21 @@ def test_o_log_forca_ao_disco_o_que_achou_e_cada_decisao(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    "fim", [b"p-1 CONF", b"p-1 CONFIRMAR", b"\xff\0p-1 CONFIRMAR\n", b"xp-1 CONFIRMAR\n"]
+    "conteudo, decide",
+    [
+        (b"p-1 CONFIRMAR", True),
+        (b"p-0 CONFIRMAR\r\np-1 CONFIRMAR\r\n", True),
+        (b"\xef\xbb\xbfp-1 CONFIRMAR\n", True),
+        (b"p-1 CONF", False),
+        (b"\xff\0p-1 CONFIRMAR\n", False),
+        (b"xp-1 CONFIRMAR\n", False),
+        (b"p-1 CONFIRMAR\x0c?\n", False),
+    ],
 )
-def test_uma_linha_que_nao_esta_inteira_nao_decide_nem_atrapalha(tmp_path, fim):
+def test_so_uma_linha_inteira_decide_e_nenhuma_atrapalha_a_seguinte(tmp_path, conteudo, decide):
     log = Log(tmp_path / "log")
-    log.caminho.write_bytes(b"p-0 CONFIRMAR\n" + fim)
-    assert not log.decidiu("p-1")
+    log.caminho.write_bytes(conteudo)
+    assert log.decidiu("p-1") is decide
     log.abrir()
     log.decidir("p-2")
-    assert [log.decidiu(f"p-{numero}") for numero in range(3)] == [True, False, True]
+    assert (log.decidiu("p-1"), log.decidiu("p-2")) == (decide, True)

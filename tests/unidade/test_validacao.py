@@ -45,6 +45,7 @@ def agir(funcao, tipo="pedido.criado"):
     "funcao, conselho",
     [
         (lambda pedido: None, "return novo_evento"),
+        (lambda pedido: novo_evento("estoque.anotado", pedido), "não está na tabela EVENTOS"),
         (lambda pedido: novo_evento("envio.despachado", pedido), "deste serviço"),
         (lambda pedido: novo_evento("estoque.reservado", pedido, id="p-2"), "Mantenha o id"),
         (lambda pedido: novo_evento("estoque.reservado", pedido, total=4500.0), "inteiro"),
