@@ -23,6 +23,7 @@ LANCADOR = "orquestracao.py"
 RABBITMQ = "microsservicos/rabbitmq.py"
 PEDIDOS = "microsservicos/servico_pedidos.py"
 ESTOQUE = "microsservicos/servico_estoque.py"
+ENVIO = "microsservicos/servico_envio.py"
 ENVIAR = f"{PEDIDOS} --so-enviar"
 PRAZO = 120  # segundos para cada condição; com folga, para que uma máquina lenta não falhe
 

@@ -1,5 +1,6 @@
 """Um diagrama de sequência em texto: uma raia (coluna) para cada um, e um passo em cada linha."""
 
+import textwrap
 from collections.abc import Collection
 from typing import Literal, NamedTuple
 
@@ -20,14 +21,17 @@ Tipo = Literal[
     "evento",
     "evento-de-volta",  # vem depois de uma recusa
     "recebe",
+    "recebe-de-novo",
     "trabalho",
     "compensacao",
-    "repeticao",
+    "releitura",  # de uma resposta anotada
     "ack",
     # nas duas lojas
     "recusa",
     "queda",
     "reinicio",
+    "commit",  # este e o seguinte, só nas lojas dos primeiros degraus
+    "rollback",
     "problema",  # algo deu errado, mas ninguém caiu
 ]
 SINAIS: dict[Tipo, str] = {"espera": "○", "queda": "×", "problema": "!", "reinicio": "▲"}
@@ -73,11 +77,24 @@ class Raias:
         rotulo = abreviar(passo.pedido, MARGEM - 1)
         if passo.numero:
             rotulo = f"{abreviar(passo.pedido, 6):4} {passo.numero:2}"
+        desenhar = self._seta if passo.para else self._ponto
+        return desenhar(self._vazia(rotulo, travadas), passo).rstrip()
+
+    def linhas(self, passo: Passo, travadas: Collection[str] = ()) -> list[str]:
+        """Como `linha`, mas um texto que não cabe ao lado da raia continua na linha de baixo."""
+        coluna = self.colunas[passo.de]
+        espaco = max(_espaco_a_direita(coluna), coluna - MARGEM - 2)
+        comeco, *resto = [passo.texto] if passo.para else textwrap.wrap(passo.texto, espaco)
+        linhas = [self.linha(passo._replace(texto=comeco), travadas)]
+        for texto in resto:
+            linhas.append(_ao_lado(self._vazia("", travadas), coluna, coluna, texto).rstrip())
+        return linhas
+
+    def _vazia(self, rotulo: str, travadas: Collection[str]) -> str:
         linha = rotulo.ljust(LARGURA)
         for nome, coluna in self.colunas.items():
             linha = _sobrepor(linha, coluna, "█" if nome in travadas else "│")
-        desenhar = self._seta if passo.para else self._ponto
-        return desenhar(linha, passo).rstrip()
+        return linha
 
     def _ponto(self, linha: str, passo: Passo) -> str:
         coluna = self.colunas[passo.de]

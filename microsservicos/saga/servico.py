@@ -97,7 +97,7 @@ class Servico:
         self.abrir_sagas(fila)
 
     def abrir_sagas(self, fila: FilaDeEventos) -> None:
-        """Em Pedidos, publica o pedido.criado dos pendentes que vieram depois de `ultimo_aberto`."""
+        """Em Pedidos, publica o pedido.criado dos pendentes gravados depois de `ultimo_aberto`."""
         if self.nome != "pedidos":
             return
         consulta = """

@@ -20,7 +20,7 @@ DOIS_LIVROS = criar(
 )
 
 
-class Morte(Exception):
+class ProgramaMorto(Exception):
     """Faz o papel do `kill -9`. Para o banco dá no mesmo, porque a transação some."""
 
 
@@ -56,15 +56,15 @@ def vender(com_chave: bool) -> None:
     evento = novo_evento("estoque.reservado", DOIS_LIVROS)
 
     dizer(f"  Pagamentos recebe {evento.id}.")
-    with suppress(Morte), transacao(banco):
-        pagamentos.responder(evento)
+    with suppress(ProgramaMorto), transacao(banco):
+        pagamentos.agir_uma_vez(evento)
         dizer("  Pagamentos morre antes do COMMIT.", "vermelho")
-        raise Morte
+        raise ProgramaMorto
 
     anotada = "está" if pagamentos.anotada(evento.id) else "não está"
     dizer(f"  Ele volta, e o evento vem de novo. A resposta {anotada} anotada.")
     with transacao(banco):
-        pagamentos.responder(evento)
+        pagamentos.agir_uma_vez(evento)
 
     vezes = {1: "uma vez", 2: "duas vezes"}[len(operadora.fatura)]
     dizer(f"Ana pagou {vezes}: {reais(sum(operadora.fatura))}.\n", "forte")

@@ -3,17 +3,17 @@
 O que dá errado num degrau mostra o que falta, e o degrau seguinte conserta. O quinto quebra o
 quarto de propósito. Leia as funções, mude uma e rode de novo. Só os degraus usam isto:
 
-    participante.fazer(pedido)     confere e já age, sem prometer nada
-    participante.paciencia = 30    quantos segundos ele espera pela decisão antes de desistir
+    participante.fazer(pedido)         confere e já age, sem prometer nada
+    participante.desiste_se_demorar    se é True, ele aborta sozinho quando o coordenador morre
 """
 
 import caminhos  # noqa: F401
 from comum.banco import transacao
-from degraus import Degrau, apresentar
-from duas_fases.coordenador import conduzir, confirmar_em_todos, recuperar
-from lojas_dos_degraus import ComQuatroBancos, ComUmBanco
+from degraus import CARLA_MORA_LONGE, Degrau, apresentar
+from duas_fases.coordenador import abortar_em_todos, conduzir, confirmar_em_todos, recuperar
+from duas_fases.participante import Recusa
+from lojas_dos_degraus import ComPromessas, ComQuatroCommits, ComUmBanco
 from sexto_degrau import SextoDegrau
-from simulacao.casos import CENARIO
 from simulacao.loja_2pc import Loja2PC
 
 
@@ -30,64 +30,81 @@ def quatro_commits(pedido, participantes, log):
 
 
 def prometer_e_cumprir(pedido, participantes, log):
-    for participante in participantes:
-        participante.preparar(pedido)  # grava uma promessa
+    try:
+        for participante in participantes:
+            participante.preparar(pedido)  # grava uma promessa
+    except Recusa as recusa:
+        abortar_em_todos(participantes, pedido["id"], str(recusa))
+        return
     for participante in reversed(participantes):
         participante.confirmar(pedido["id"])
 
 
 def decidir_no_log(pedido, participantes, log):
-    for participante in participantes:
-        participante.preparar(pedido)  # grava uma promessa
+    try:
+        for participante in participantes:
+            participante.preparar(pedido)  # grava uma promessa
+    except Recusa as recusa:
+        abortar_em_todos(participantes, pedido["id"], str(recusa))
+        return
     log.decidir(pedido["id"])
     for participante in reversed(participantes):
         participante.confirmar(pedido["id"])
 
 
 def cansar_de_esperar(pedido, participantes, log):
-    for participante in participantes:
-        participante.preparar(pedido)  # grava uma promessa
-    participantes[-1].paciencia = 30  # depois disso, Envio desiste
+    try:
+        for participante in participantes:
+            participante.preparar(pedido)  # grava uma promessa
+    except Recusa as recusa:
+        abortar_em_todos(participantes, pedido["id"], str(recusa))
+        return
+    participantes[-1].desiste_se_demorar = True  # é Envio
     log.decidir(pedido["id"])
     for participante in reversed(participantes):
         participante.confirmar(pedido["id"])
 
 
+SO_FAZER = "`fazer` confere e já age, sem prometer nada."
 DEGRAUS = [
     Degrau(
         "os quatro participantes num banco só, com um COMMIT",
         um_commit,
         ComUmBanco,
+        diferenca=f"há um banco só, e {SO_FAZER}",
         licao="O COMMIT grava tudo ou não grava nada. Se der, use um banco só.",
         da_errado=False,
-        exemplo="morre",
+        morte=("coordenador", "fazer o COMMIT"),
     ),
     Degrau(
         "cada participante tem o seu banco e o seu COMMIT",
         quatro_commits,
-        ComQuatroBancos,
+        ComQuatroCommits,
+        diferenca=SO_FAZER,
         licao="Carla pagou por nada, porque cada COMMIT gravou sem esperar os outros.",
-        caso=CENARIO["envio-recusado"],
+        caso=CARLA_MORA_LONGE,
         pergunta="Carla pede 1 caneca, e Envio não atende o CEP dela. Quanto ela paga?",
     ),
     Degrau(
         "primeiro todos prometem, e só depois alguém age",
         prometer_e_cumprir,
-        ComQuatroBancos,
+        ComPromessas,
+        diferenca="o log fica vazio, então quem volta aborta toda promessa.",
         licao="Falta gravar a decisão. Na volta, o coordenador não sabe qual foi e aborta.",
     ),
     Degrau(
         "a decisão é gravada antes de alguém agir",
         decidir_no_log,
-        ComQuatroBancos,
-        licao="O log guarda a decisão, mas tudo fica travado até o coordenador voltar.",
+        ComPromessas,
+        licao="O log guarda a decisão, mas quem prometeu espera o coordenador voltar.",
         da_errado=False,
-        exemplo="o log tem CONFIRMAR",
+        morte=("coordenador", "confirmar em Envio"),
     ),
     Degrau(
         "e se Envio cansar de esperar e desistir?",
         cansar_de_esperar,
-        ComQuatroBancos,
+        ComPromessas,
+        diferenca="Envio aborta sozinho quando o coordenador morre.",
         licao="Quem prometeu não pode desistir, por mais que o coordenador demore.",
     ),
 ]

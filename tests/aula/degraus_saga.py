@@ -2,18 +2,17 @@
 
 Cada degrau conserta o anterior, e o que dá errado nele mostra o que ainda falta. Leia as funções,
 mude uma e rode de novo. `servico.agir` faz o que o evento pede (reserva, cobra, despacha...) e
-devolve a resposta. `servico.responder` também anota a resposta e, se o evento se repete, só a lê de
-novo. Os dois estão em saga/servico.py. Nas tabelas dos degraus de 2 a 4, um segundo registro do
-mesmo pedido toma o lugar do primeiro, em vez de ser recusado.
+devolve a resposta. `servico.agir_uma_vez` também anota a resposta e, se o evento se repete, só a lê
+de novo. Os dois estão em saga/servico.py.
 """
 
 import caminhos  # noqa: F401
 from comum.banco import transacao
-from degraus import Degrau, apresentar
-from lojas_dos_degraus import SemFilas, com_filas, com_tabelas_ingenuas
+from degraus import CARLA_MORA_LONGE, Degrau, apresentar
+from lojas_dos_degraus import SemDefesas, SemFilas, com_filas
 from saga.servico import Servico
 from sexto_degrau import SextoDegrau
-from simulacao.casos import ULTIMOS_NOTEBOOKS
+from simulacao.casos import DISPUTA
 from simulacao.loja_saga import LojaSaga
 
 
@@ -45,8 +44,8 @@ def trabalho_e_ack(servico, fila):
 
 def uma_vez_so(servico, fila):
     eventos = fila.receber()  # quase sempre, um só
-    with transacao(servico.banco):  # responder: agir e anotar, ou reler
-        respostas = [servico.responder(evento) for evento in eventos]
+    with transacao(servico.banco):  # agir e anotar, ou só reler
+        respostas = [servico.agir_uma_vez(evento) for evento in eventos]
     respostas = [nova for nova in respostas if not nova.causa_repetida]
     fila.publicar(respostas)
     fila.ack(eventos)  # a fila esquece os eventos
@@ -54,36 +53,50 @@ def uma_vez_so(servico, fila):
 
 def sempre_a_mesma_resposta(servico, fila):
     eventos = fila.receber()  # quase sempre, um só
-    with transacao(servico.banco):  # responder: agir e anotar, ou reler
-        respostas = [servico.responder(evento) for evento in eventos]
+    with transacao(servico.banco):  # agir e anotar, ou só reler
+        respostas = [servico.agir_uma_vez(evento) for evento in eventos]
     fila.publicar(respostas)
     fila.ack(eventos)  # a fila esquece os eventos
 
 
+SEM_DEFESAS = (
+    "as tabelas aceitam o mesmo pedido duas vezes (as chaves de verdade recusariam), e Pedidos só "
+    "publica cada pedido uma vez."
+)
 DEGRAUS = [
     Degrau(
-        "Pedidos manda em todos e desfaz se Envio recusar",
+        "Pedidos manda em todos e compensa se Envio recusar",
         mandar_em_cada_um,
         SemFilas,
+        diferenca="não há filas, e Pedidos chama cada serviço diretamente.",
         licao="Ter quem mande não é o erro. O erro é ninguém anotar o que falta.",
-        exemplo="reservar",
+        caso=CARLA_MORA_LONGE,
+        pergunta="Carla pede 1 caneca, e Envio recusa. Em que linha Pedidos não pode morrer?",
+        morte=("pedidos", "mandar liberar"),
     ),
     Degrau(
         "cada serviço faz isto, e a fila lembra o que falta",
         ack_e_trabalho,
-        com_tabelas_ingenuas,
+        SemDefesas,
+        diferenca=SEM_DEFESAS,
         licao="Depois do ack, a fila esquece o evento. Então o ack deve vir no fim.",
+        mesma_morte=SemDefesas(
+            ack_e_trabalho, CARLA_MORA_LONGE, pedidos_cai_apos="p-1:pagamento.estornado"
+        ),
     ),
     Degrau(
         "o ack vem no fim",
         trabalho_e_ack,
-        com_tabelas_ingenuas,
+        SemDefesas,
+        diferenca=SEM_DEFESAS,
         licao="Sem ack, a fila entrega de novo. O serviço precisa saber o que já fez.",
+        morte=("estoque", "dar o ack"),
     ),
     Degrau(
         "o serviço anota o que fez e não faz de novo",
         uma_vez_so,
-        com_tabelas_ingenuas,
+        SemDefesas,
+        diferenca=SEM_DEFESAS,
         licao="Quem morreu antes de publicar ficou devendo a resposta.",
     ),
     Degrau(
@@ -92,12 +105,12 @@ DEGRAUS = [
         com_filas,
         licao="Sagas não têm isolamento. Uma reserva, depois desfeita, barrou Ana.",
         da_errado=False,
-        caso=ULTIMOS_NOTEBOOKS,
+        caso=DISPUTA,
         pergunta="Há 2 notebooks. Carla, sem saldo, pede os dois. Logo depois, Ana, com saldo, "
         "também. Quem leva: Ana, Carla ou ninguém?",
     ),
 ]
-SEXTO = SextoDegrau([Servico.processar_lote, Servico.responder], LojaSaga, sem_dano={})
+SEXTO = SextoDegrau([Servico.processar_lote, Servico.agir_uma_vez], LojaSaga, sem_dano={})
 
 
 if __name__ == "__main__":

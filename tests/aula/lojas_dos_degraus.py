@@ -4,81 +4,145 @@ O código à prova de um degrau é uma função só. Cada loja daqui sabe com qu
 """
 
 import re
+from collections.abc import Callable
 from contextlib import suppress
 from types import SimpleNamespace
+from typing import Any
 
 from app import ESQUEMAS as ESQUEMAS_DO_2PC
 from app import participantes_de
 from comum.banco import transacao
-from comum.pasta import Esquemas
 from comum.pedido import Pedido
 from comum.raias import Passo
 from duas_fases.coordenador import recuperar
 from duas_fases.diagrama import COORDENADOR
 from duas_fases.falhas import ParticipanteNaRede, Rede
-from duas_fases.participante import Recusa
+from duas_fases.participante import Participante, Recusa
 from saga.coreografia import Evento
 from saga.servico import Servico
 from simulacao.banco import BancoSimulado
 from simulacao.casos import Caso
-from simulacao.historia import Codigo, Morte
+from simulacao.loja import Codigo, ProgramaMorto
 from simulacao.loja_2pc import LogSimulado, Loja2PC
 from simulacao.loja_saga import ESQUEMAS as ESQUEMAS_DA_SAGA
-from simulacao.loja_saga import OUVE, LojaSaga
+from simulacao.loja_saga import MODULOS, FilaSimulada, LojaSaga, passo_de_trabalho
+
+Funcao = Callable[..., None]
+
+
+def _codigo_de(funcao: Funcao) -> Codigo:
+    """Na saga, a função faz o papel de `processar_lote`, e `agir_uma_vez` é o da loja."""
+    funcoes = SimpleNamespace(processar_lote=funcao, agir_uma_vez=Servico.agir_uma_vez)
+    return Codigo(lambda: funcoes, funcao.__code__.co_filename)
+
 
 # --- o 2PC ---
 
 
 class ParticipanteDoDegrau(ParticipanteNaRede):
-    """Um participante com duas coisas que o de verdade não tem: `fazer` e `paciencia`."""
+    """Um participante com duas coisas que o de verdade não tem."""
 
-    paciencia = 0  # quantos segundos ele espera pela decisão; 0 é para sempre
+    desiste_se_demorar = False  # se ele aborta sozinho quando o coordenador morre
 
     def fazer(self, pedido: Pedido) -> None:
         """Confere e já age, sem prometer nada. Levanta Recusa se não pode."""
-        self.rede.dar_passo(pedido["id"], COORDENADOR, "fazer", para=self.nome)
+        id = pedido["id"]
+        self.rede.dar_passo(id, COORDENADOR, "trabalho", "fazer", para=self.nome)
         try:
             self.negocio.prometer(self.banco, pedido)
         except Recusa as recusa:
-            self.rede.dar_passo(pedido["id"], self.nome, "NÃO", COORDENADOR, nota=str(recusa))
+            self.rede.dar_passo(id, self.nome, "recusa", "NÃO", COORDENADOR, nota=str(recusa))
             raise
         self.negocio.cumprir(self.banco, pedido)
+        self.rede.dar_passo(id, self.nome, "feito", "feito", para=COORDENADOR)
 
 
-class ComQuatroBancos(Loja2PC):
+class ComPromessas(Loja2PC):
     """Chama funcao(pedido, participantes, log). Quem volta usa o `recuperar` de verdade."""
 
-    def executar(self, rede: Rede) -> None:
-        """Conduz o pedido ou, se ele já foi conduzido, recupera. Ninguém trata uma recusa."""
+    def __init__(self, funcao: Funcao, caso: Caso, cair_em: int | None = None):
+        super().__init__(_codigo_de(funcao), caso, cair_em=cair_em)
+        self.funcao = funcao
+
+    def executar(self, rede: Rede, cair_em: int | None) -> None:
+        """Conduz o pedido ou, se ele já foi conduzido, recupera."""
         log = LogSimulado(self, rede)
-        if self.a_conduzir:
+        rede.numerar_do_comeco(cair_em)
+        if pedido := next(self.a_conduzir, None):
             todos = participantes_de(self.bancos)
             self.participantes = [ParticipanteDoDegrau(quem, rede) for quem in todos]
-            with suppress(Recusa):
-                self.codigo.carregar()(self.a_conduzir.pop(), self.participantes, log)
-            return
-        impacientes = [quem.nome for quem in self.participantes if quem.paciencia]
-        for quem in participantes_de(self.bancos):
-            if quem.nome in impacientes:
-                for id in quem.promessas():
-                    quem.abortar(id, "cansou de esperar")
-                    self.registrar_passo(Passo(id, quem.nome, "cansou de esperar e abortou"))
-        recuperar(self.participantes_na(rede), log)
+            self.conduzir(pedido, log)
+        else:
+            recuperar(self.participantes_na(rede), log)
+
+    def conduzir(self, pedido: Pedido, log: LogSimulado) -> None:
+        """Chama a função do degrau."""
+        self.funcao(pedido, self.participantes, log)
+
+    def trazer_de_volta(self, quem: str) -> None:
+        """Antes de o coordenador voltar, quem não quis esperar aborta."""
+        impacientes = [quem.nome for quem in self.participantes if quem.desiste_se_demorar]
+        for participante in participantes_de(self.bancos):
+            if participante.nome in impacientes:
+                for id in participante.promessas():
+                    self.desistir(participante, id)
+        super().trazer_de_volta(quem)
+
+    def desistir(self, participante: Participante, id: str) -> None:
+        """Aborta a promessa, sem ouvir o coordenador."""
+        with self.sem_falhas():
+            participante.abortar(id, "cansou de esperar")
+        self.dar_passo(Passo(id, participante.nome, "problema", "cansa de esperar e aborta"))
 
 
-class ComUmBanco(Loja2PC):
+class ComQuatroCommits(ComPromessas):
+    """Mostra o COMMIT de cada participante. Uma recusa só desfaz a transação de quem recusou."""
+
+    def conduzir(self, pedido: Pedido, log: LogSimulado) -> None:
+        """Chama a função do degrau, que não trata uma recusa."""
+        with suppress(Recusa):
+            self.funcao(pedido, self.participantes, log)
+
+    def criar_banco(self, sql: str) -> BancoSimulado:
+        """Devolve um banco em que cada COMMIT é um passo da raia dele."""
+        banco = super().criar_banco(sql)
+
+        def mostrar_o_commit(em_transacao: bool) -> None:
+            (raia,) = [nome for nome, outro in self.bancos.items() if outro is banco]
+            self.dar_passo(Passo("p-1", raia, "commit", "COMMIT"))
+
+        banco.depois_de_gravar = mostrar_o_commit
+        return banco
+
+
+class ComUmBanco(ComPromessas):
     """Chama funcao(pedido, participantes, banco), com todas as tabelas no mesmo banco."""
 
-    def __init__(self, codigo: Codigo, caso: Caso):
-        super().__init__(codigo, caso)
+    def __init__(self, funcao: Funcao, caso: Caso):
+        # O ROLLBACK de uma recusa leva embora até o registro do pedido.
+        fins = [fim.replace("cancelado", "sem registro") for fim in caso.fins]
+        super().__init__(funcao, caso._replace(fins=fins))
         self.banco = self.criar_banco("".join(ESQUEMAS_DO_2PC.values()))
         self.bancos = dict.fromkeys(self.bancos, self.banco)
 
-    def executar(self, rede: Rede) -> None:
-        """Conduz o pedido. Quem volta não tem o que recuperar."""
-        participantes = [ParticipanteDoDegrau(quem, rede) for quem in participantes_de(self.bancos)]
-        if self.a_conduzir:
-            self.codigo.carregar()(self.a_conduzir.pop(), participantes, self.banco)
+    def conduzir(self, pedido: Pedido, log: LogSimulado) -> None:
+        """Chama a função do degrau. Uma recusa sai do `with transacao`, que dá o ROLLBACK."""
+        try:
+            self.funcao(pedido, self.participantes, self.banco)
+        except Recusa:
+            self._mostrar_o_rollback()
+
+    def depois_de_gravar(self, em_transacao: bool) -> None:
+        """O COMMIT é um passo."""
+        self.dar_passo(Passo("p-1", COORDENADOR, "commit", "COMMIT"))
+
+    def trazer_de_volta(self, quem: str) -> None:
+        """O banco desfaz sozinho a transação de quem morreu."""
+        self._mostrar_o_rollback()
+        super().trazer_de_volta(quem)
+
+    def _mostrar_o_rollback(self) -> None:
+        self.dar_passo(Passo("p-1", COORDENADOR, "rollback", "ROLLBACK"))
 
 
 # --- a saga ---
@@ -87,48 +151,61 @@ class ComUmBanco(Loja2PC):
 class SemFilas(LojaSaga):
     """Chama funcao(criado, pedidos, estoque, pagamentos, envio), que roda dentro de Pedidos."""
 
+    def __init__(self, funcao: Funcao, caso: Caso):
+        super().__init__(_codigo_de(funcao), caso)
+        self.funcao = funcao
+
     def trabalhar(self) -> None:
         """Chama a função uma vez. Se Pedidos morre, ninguém sabe onde ela estava."""
         self.abrir_a_loja()
         nomes = ["pedidos", "estoque", "pagamentos", "envio"]
         servicos = [ServicoChamado(self, nome) for nome in nomes]
-        criado = servicos[0].anotada("p-1")
-        with suppress(Morte):
-            self.codigo.carregar()(criado, *servicos)
-        self.enterrar()
-
-    def bancos_do_programa(self) -> list[BancoSimulado]:
-        """Sem filas, uma chamada interrompida também desfaz a transação de quem foi chamado."""
-        return list(self.bancos.values())
+        try:
+            self.funcao(servicos[0].anotada("p-1"), *servicos)
+        except ProgramaMorto:
+            self.enterrar()
+            self.trazer_de_volta("pedidos")
 
 
 class ServicoChamado(Servico):
     """Um serviço que Pedidos chama diretamente, e que grava cada chamada numa transação."""
 
     def __init__(self, loja: LojaSaga, nome: str):
-        super().__init__(nome, OUVE[nome], loja.bancos[nome])
+        super().__init__(nome, MODULOS[nome].OUVE, loja.bancos[nome])
         self.loja = loja
 
     def agir(self, evento: Evento) -> Evento:
-        """Age, grava e desenha a chamada."""
-        with transacao(self.banco):
+        """Pedidos pode morrer antes de cada chamada, mas não no meio dela."""
+        self.loja.talvez_morrer(f"mandar {self.ouve[evento.tipo].__name__}")
+        with self.loja.sem_falhas(), transacao(self.banco):
             resposta = super().agir(evento)
-        para = "" if self.nome == "pedidos" else self.nome
-        funcao = self.ouve[evento.tipo].__name__
-        self.loja.registrar_passo(Passo(evento.id_do_pedido, "pedidos", funcao, para))
+            passo = passo_de_trabalho(self, evento, resposta)
+            if passo.tipo == "recusa":
+                passo = passo._replace(para="pedidos")
+            elif self.nome != "pedidos":
+                passo = passo._replace(de="pedidos", para=self.nome)
+            self.loja.observador.ao_agir(passo)
         return resposta
 
 
-def com_filas(codigo: Codigo, caso: Caso, esquemas: Esquemas = ESQUEMAS_DA_SAGA) -> LojaSaga:
-    """Devolve a loja em que cada serviço chama funcao(servico, fila)."""
-    funcoes = SimpleNamespace(processar_lote=codigo.carregar(), responder=Servico.responder)
-    return LojaSaga(codigo._replace(carregar=lambda: funcoes), caso, esquemas=esquemas)
+def com_filas(funcao: Funcao, caso: Caso) -> LojaSaga:
+    """Devolve a loja de verdade, em que cada serviço chama funcao(servico, fila)."""
+    return LojaSaga(_codigo_de(funcao), caso)
 
 
-def com_tabelas_ingenuas(codigo: Codigo, caso: Caso) -> LojaSaga:
-    """Como `com_filas`, mas um segundo registro do mesmo pedido toma o lugar do primeiro."""
-    esquemas = {
-        nome: re.sub(r"PRIMARY KEY( \(.*?\))?", r"\g<0> ON CONFLICT REPLACE", sql)
-        for nome, sql in ESQUEMAS_DA_SAGA.items()
-    }
-    return com_filas(codigo, caso, esquemas)
+class SemDefesas(LojaSaga):
+    """Como `com_filas`, mas as tabelas aceitam o mesmo pedido de novo, e Pedidos não recupera.
+
+    falhas: quem_cai ou pedidos_cai_apos, como em LojaSaga.
+    """
+
+    def __init__(self, funcao: Funcao, caso: Caso, **falhas: Any):
+        esquemas = {
+            nome: re.sub(r"PRIMARY KEY( \(.*?\))?", r"\g<0> ON CONFLICT REPLACE", sql)
+            for nome, sql in ESQUEMAS_DA_SAGA.items()
+        }
+        super().__init__(_codigo_de(funcao), caso, esquemas=esquemas, **falhas)
+
+    def recuperar(self, servico: Servico, fila: FilaSimulada) -> None:
+        """Pedidos só publica um pedido.criado se ainda não publicou nada."""
+        servico.ultimo_aberto = len(self.pedidos) if self.publicados else 0

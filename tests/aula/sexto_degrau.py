@@ -13,13 +13,13 @@ from types import SimpleNamespace
 from typing import Any
 
 from comum.terminal import LARGURA, dizer, perguntar
-from degraus import mostrar_titulo
-from simulacao.casos import CENARIO, DUAS_CANECAS, Caso
-from simulacao.historia import Codigo, Historia, LojaSimulada, contraexemplo
+from degraus import CASOS, mostrar_titulo, repetir
+from simulacao.casos import Caso
+from simulacao.juiz import Historia, contraexemplo
+from simulacao.loja import Codigo, LojaSimulada
 from simulacao.relato import contar
 
-CASOS = [DUAS_CANECAS, CENARIO["envio-recusado"]]
-MUTANTE = "<sem uma linha>"  # o nome do arquivo, para que a história só cite linhas da tela
+MUTANTE = "O código da tela"  # faz as vezes de um nome de arquivo, cujas linhas a história cita
 
 
 class SextoDegrau:
@@ -37,9 +37,13 @@ class SextoDegrau:
         self.loja = loja
         self.sem_dano = sem_dano
 
-    def apresentar(self) -> None:
+    def apresentar(self, do_quinto: Historia) -> None:
         """Pergunta que linha sai e mostra a loja sem ela, até um Enter sozinho."""
         mostrar_titulo(6, "o código de verdade")
+        if do_quinto.erro:
+            repetida = repetir(do_quinto, self.loja(self.codigo_sem(None), do_quinto.loja.caso))
+            if repetida and not repetida.erro:
+                dizer("A história do degrau 5 agora termina bem, porque ninguém desiste.", "verde")
         while True:
             self.mostrar_funcoes()
             resposta = perguntar("Que linha você tira? (Para sair, só Enter.) ").strip()
@@ -61,19 +65,23 @@ class SextoDegrau:
         if historia:
             dizer(contar(historia))
         else:
-            dizer("Nada dá errado, seja qual for a falha.", "verde")
+            dizer("Com uma falha só, a busca não achou nada que dê errado.", "verde")
             dizer(textwrap.fill(self.sem_dano.get(linha, "Por que ela existe?"), LARGURA))
         perguntar("(Enter) ")
 
     def procurar(self, numero: int) -> Historia | None:
         """Devolve a história com menos falhas que dá errado sem esta linha, se houver."""
+        codigo = self.codigo_sem(numero)
+        return contraexemplo([self.loja(codigo, caso) for caso in CASOS], max_falhas=1)
+
+    def codigo_sem(self, numero: int | None) -> Codigo:
+        """Devolve as funções sem a linha deste número ou, com None, inteiras."""
         definicoes = [TirarLinha(numero).visit(definicao) for definicao in self.definicoes()]
         arvore = ast.fix_missing_locations(ast.Module(definicoes, type_ignores=[]))
         variaveis = dict(vars(self.modulo))  # uma cópia, em que as funções são trocadas
         exec(compile(arvore, MUTANTE, "exec"), variaveis)
         funcoes = SimpleNamespace(**variaveis)
-        lojas = [self.loja(Codigo(MUTANTE, lambda: funcoes), caso) for caso in CASOS]
-        return contraexemplo(lojas, max_falhas=1)
+        return Codigo(lambda: funcoes, MUTANTE)
 
     def definicoes(self) -> list[ast.FunctionDef]:
         """Devolve a árvore sintática de cada função, sem a docstring."""
@@ -106,7 +114,7 @@ class TirarLinha(ast.NodeTransformer):
 
     TIPOS = (ast.Expr, ast.Assign, ast.Return, ast.With)
 
-    def __init__(self, numero: int):
+    def __init__(self, numero: int | None):
         self.numero = numero
 
     def visit(self, no: ast.AST) -> Any:

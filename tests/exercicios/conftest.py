@@ -1,16 +1,30 @@
 """O que todo exercício confere antes de começar."""
 
+import sqlite3
+
 import pytest
 
+from comum.banco import Banco
 from saga.validacao import conferir_servico
-from simulacao.loja_saga import OUVE
+from simulacao.loja_saga import MODULOS
 
 
 @pytest.fixture(autouse=True)
 def servicos_concordam_com_a_tabela() -> None:
     """Falha com a mesma linha que o serviço de verdade escreveria."""
     try:
-        for nome, ouve in OUVE.items():
-            conferir_servico(nome, ouve)
+        for nome, modulo in MODULOS.items():
+            conferir_servico(nome, modulo.OUVE)
     except ValueError as erro:
         raise pytest.fail.Exception(str(erro), pytrace=False) from None
+
+
+@pytest.fixture(autouse=True)
+def o_sql_das_tabelas_roda() -> None:
+    """O erro do SQLite não diria de que arquivo o SQL veio."""
+    for nome, modulo in MODULOS.items():
+        try:
+            Banco().executescript(modulo.TABELAS)
+        except sqlite3.Error as erro:
+            mensagem = f"servico_{nome}.py, em TABELAS: {type(erro).__name__}: {erro}"
+            raise pytest.fail.Exception(mensagem, pytrace=False) from None

@@ -11,7 +11,7 @@ pode sumir, e a promessa reaparece.
 
     participante.preparar(pedido)     Grava uma promessa e trava o que o pedido usa. Não devolve
                                       nada: voltar é o voto SIM, e levantar Recusa é o voto NÃO.
-                                      Chame uma vez só por pedido.
+                                      Enquanto a promessa existe, repetir a chamada dá o mesmo SIM.
     participante.confirmar(id)        Cumpre a promessa: separa, cobra ou despacha. Não tem volta.
     participante.abortar(id, motivo)  Desfaz a promessa. O motivo é um texto, como str(recusa).
     participante.promessas()          {id: pedido}, com o que ele prometeu e ainda não resolveu.
@@ -34,6 +34,9 @@ O seu arquivo pode importar a biblioteca padrão, ter variáveis e classes e usa
 `time.sleep`, que aqui não espera nada. Ele não pode ter threads, arquivos nem um `except:` sem o
 nome da exceção, que seguraria até um `kill -9`.
 """
+
+if __name__ == "__main__":
+    import como_conferir
 
 from duas_fases.participante import Recusa, SemResposta
 

@@ -14,14 +14,14 @@ pedido.criado de cada pedido pendente, e a saga precisa andar de novo a partir d
     fila.publicar(eventos)  Manda cada evento da lista a quem o ouve. Não tem volta. Se o RabbitMQ
                             recusa, levanta uma exceção. Deixe-a passar, porque a loja reconecta e
                             entrega de novo o que estava sem ack.
-    fila.ack(eventos)       A fila esquece o último evento da lista e todos os que entregou antes
-                            dele. Esse evento precisa ter vindo de `receber` e ainda estar sem ack.
+    fila.ack(eventos)       A fila esquece os eventos da lista, e nenhum outro. Cada um precisa ter
+                            vindo de `receber` e ainda estar sem ack.
 
     servico.agir(evento)             Reserva, cobra, despacha ou compensa, com várias gravações no
                                      banco. Devolve a resposta, um Evento que falta publicar.
     servico.anotar(chave, resposta)  Grava um Evento no banco. A chave é um texto ainda não usado.
     servico.anotada(chave)           O Evento que foi gravado com essa chave, ou None.
-    servico.responder(evento)        Chama a sua função `responder`.
+    servico.agir_uma_vez(evento)     Chama a sua função `agir_uma_vez`.
     servico.banco                    A conexão do sqlite3. Se quiser, crie tabelas suas nela.
 
     with transacao(servico.banco):   Grava tudo o que o bloco faz no banco, ou nada. Fora de uma
@@ -41,6 +41,9 @@ O seu arquivo pode importar a biblioteca padrão, ter variáveis e classes e usa
 nome da exceção, que seguraria até um `kill -9`.
 """
 
+if __name__ == "__main__":
+    import como_conferir
+
 from comum.banco import transacao
 from saga.coreografia import Evento, novo_evento
 
@@ -52,7 +55,7 @@ def processar_lote(servico, fila):
     """
 
 
-def responder(servico, evento):
+def agir_uma_vez(servico, evento):
     """Devolve a resposta a um evento, que pode estar chegando pela primeira vez ou não.
 
     A loja não chama esta função. Ela é para o seu `processar_lote` usar, se você quiser.

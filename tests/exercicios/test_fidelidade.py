@@ -1,11 +1,13 @@
 """Confere o exercício "Um quinto serviço"."""
 
+if __name__ == "__main__":
+    import como_conferir
+
 import pytest
 
 from comum.veredito import PARTES
 from saga.coreografia import SERVICOS
-from simulacao.busca import Plano
-from simulacao.casos import CENARIO, TODOS
+from simulacao.casos import DE_UM_PEDIDO, TODOS
 from simulacao.correcao import exigir_que_de_certo
 from simulacao.loja_saga import CODIGO_REAL, LojaSaga
 
@@ -19,8 +21,8 @@ def fidelidade_faz_parte_da_loja():
 
 
 def test_ana_ganha_um_ponto_a_cada_real():
-    loja = LojaSaga(CODIGO_REAL, CENARIO["sucesso"])
-    loja.rodar(Plano())
+    loja = LojaSaga(CODIGO_REAL, DE_UM_PEDIDO["sucesso"])
+    exigir_que_de_certo([loja], max_falhas=0)
     pontos = loja.bancos["fidelidade"].execute("SELECT pedido, cliente, pontos FROM pontos")
     assert pontos.fetchall() == [("p-1", "ana", 100)]
 

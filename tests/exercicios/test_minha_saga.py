@@ -1,5 +1,8 @@
 """Confere minha_saga.py. Se o teste falha, a mensagem é uma história em que ele dá errado."""
 
+if __name__ == "__main__":
+    import como_conferir
+
 from pathlib import Path
 
 import pytest

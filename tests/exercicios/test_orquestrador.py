@@ -1,5 +1,8 @@
 """Confere o exercício "A mesma saga, com alguém no comando"."""
 
+if __name__ == "__main__":
+    import como_conferir
+
 import pytest
 
 from saga.coreografia import EVENTOS

@@ -7,7 +7,7 @@ import pytest
 
 import degraus_2pc
 import degraus_saga
-from programas import LANCADOR, MONOLITO, cabe_na_tela
+from programas import ENVIO, LANCADOR, MONOLITO, cabe_na_tela
 from simulacao.relato import contar
 
 EXERCICIOS = ["desistencia", "fidelidade", "orquestrador", "minha_2pc", "minha_saga"]
@@ -18,26 +18,29 @@ def python(maquina, *argumentos, status=0, entrada=""):
 
 
 @pytest.mark.parametrize(
-    "protocolo, degrau, achado",
+    "protocolo, degrau, antes_da_aposta, achado",
     [
-        ("2pc", 1, "sempre fecham"),
-        ("2pc", 2, "Carla pagou R$ 25,00, e nenhum pacote"),
-        ("2pc", 3, "ninguém pagou, e um pacote"),
-        ("2pc", 4, "o log tem CONFIRMAR"),
-        ("2pc", 5, "Ana pagou R$ 50,00, e nenhum pacote"),
-        ("saga", 1, "pendente para sempre"),
-        ("saga", 2, "pendente para sempre"),
-        ("saga", 3, "baixou 4 canecas"),
-        ("saga", 4, "pendente para sempre"),
-        ("saga", 5, "p-2 fica cancelado: estoque insuficiente"),
+        ("2pc", 1, "há um banco só", "sempre fecham"),
+        ("2pc", 2, "Só nesta loja", "Carla pagou R$ 25,00, e nenhum pacote"),
+        ("2pc", 3, "termina bem.*Carla.*ninguém pagou", "ninguém pagou, e um pacote"),
+        ("2pc", 4, "Coordenador morre, agora termina bem", "o log tem CONFIRMAR"),
+        ("2pc", 5, "Envio aborta sozinho", "Ana pagou R$ 50,00, e nenhum pacote"),
+        ("saga", 1, "não há filas", "compensa: estornar"),
+        ("saga", 2, "duas vezes.*Pedidos morre, agora termina bem", "pendente para sempre"),
+        ("saga", 3, "duas vezes.*Estoque morre, agora termina bem", "baixou 4 canecas"),
+        ("saga", 4, "duas vezes.*Estoque morre, agora termina bem", "pendente para sempre"),
+        ("saga", 5, "agora termina bem", "p-2 fica cancelado: estoque insuficiente"),
     ],
 )
-def test_cada_degrau_acha_a_sua_historia_sem_o_pika(maquina, protocolo, degrau, achado):
+def test_cada_degrau_conserta_o_anterior_e_acha_a_sua_historia_sem_o_pika(
+    maquina, protocolo, degrau, antes_da_aposta, achado
+):
     maquina.rodar_antes("import sys; sys.modules['pika'] = None")
     tela = python(maquina, f"tests/aula/degraus_{protocolo}.py", str(degrau))
     antes, depois = re.split("^(?=pedido )", tela, flags=re.M)
+    assert re.search(antes_da_aposta, antes, re.S)
     assert achado in depois and "A função mudou" not in depois
-    assert cabe_na_tela(antes) and cabe_na_tela(depois)
+    assert cabe_na_tela(antes) and cabe_na_tela(f"{depois}(Enter)")
 
 
 @pytest.mark.parametrize("sexto", [degraus_2pc.SEXTO, degraus_saga.SEXTO], ids=["2pc", "saga"])
@@ -62,8 +65,16 @@ def test_o_cartao_so_cobra_uma_vez_com_a_chave(maquina):
     assert pagou == ["R$ 200,00", "R$ 100,00"]
 
 
+@pytest.mark.parametrize("arquivo", ["minha_2pc", "test_minha_saga", "test_desistencia"])
+def test_um_exercicio_rodado_como_programa_diz_o_comando(maquina, arquivo):
+    tela = python(maquina, f"tests/exercicios/{arquivo}.py", status=2)
+    assert f"-m pytest tests/exercicios/test_{arquivo.removeprefix('test_')}.py" in tela
+
+
 def aplicar_gabarito(maquina, exercicio):
+    """A cópia do projeto fica dentro de outro repositório, como o da disciplina de um aluno."""
     maquina.copiar_projeto()
+    maquina.terminar(maquina.executar("git", "init", str(maquina.pasta)))
     maquina.terminar(maquina.executar("git", "apply", f".gabarito/{exercicio}.patch"))
 
 
@@ -79,14 +90,44 @@ def test_um_exercicio_falha_como_vem_e_passa_com_o_gabarito(maquina, exercicio):
 
 @pytest.mark.longo
 @pytest.mark.parametrize("exercicio", ["fidelidade", "orquestrador"])
-def test_um_quinto_servico_entra_na_loja_e_na_pagina(maquina, rabbitmq, exercicio):
+def test_um_quinto_servico_entra_na_loja(maquina, rabbitmq, exercicio):
     aplicar_gabarito(maquina, exercicio)
     maquina.rodar(f"{MONOLITO} --cenario todos")
     assert exercicio.capitalize() in maquina.rodar(f"{LANCADOR} --cenario todos --ate-concluir")
     assert maquina.rodar(f"{LANCADOR} --estado") == maquina.rodar(f"{MONOLITO} --estado")
-    python(maquina, "tests/pagina/gerar.py")
-    pagina = (maquina.projeto / "tests/pagina/lado-a-lado.html").read_text("utf-8")
-    assert f'"de":"{exercicio}"' in pagina
+
+
+ANOTAR = 'banco.execute("INSERT INTO desistencias VALUES (:id)", pedido)'
+CONSULTAR = 'banco.execute("SELECT 1 FROM desistencias WHERE pedido = :id", pedido).fetchone():'
+
+
+@pytest.mark.longo
+@pytest.mark.parametrize(
+    "trocas, esperado",
+    [
+        (
+            {
+                "SEM_ENTREGA =": "ids = set()\nSEM_ENTREGA =",
+                ANOTAR: 'ids.add(pedido["id"])',
+                CONSULTAR: 'pedido["id"] in ids:\n        ids.remove(pedido["id"])',
+            },
+            "Envio volta.*deveria ter ficado cancelado: o cliente desistiu",
+        ),
+        (
+            {ANOTAR: """banco.execute("REPLACE INTO envios VALUES (:id, '', 'fora')", pedido)"""},
+            "tem uma linha 'fora' em envios",
+        ),
+        ({ANOTAR: 'pedido["numero"]'}, "servico_envio.py, linha 33, em desistir: KeyError"),
+        ({"desistencia.anotada": "desistencia.ok"}, "linha 31, na resposta.*não está na tabela"),
+        ({"desistencias (pedido TEXT": "desistencias pedido TEXT"}, "servico_envio.py, em TABELAS"),
+    ],
+)
+def test_um_engano_num_servico_e_contado_como_foi(maquina, trocas, esperado):
+    aplicar_gabarito(maquina, "desistencia")
+    for antes, depois in trocas.items():
+        maquina.editar(ENVIO, antes, depois)
+    tela = python(maquina, "-m", "pytest", "tests/exercicios/test_desistencia.py", status=1)
+    assert re.search(esperado, tela.replace("\n", " "))
 
 
 @pytest.mark.longo

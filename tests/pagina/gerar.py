@@ -17,6 +17,9 @@ sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
 sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "monolito"))
 sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "microsservicos"))
 
+from simulacao.historia import LojaSimulada
+from simulacao.registro import SINAL_DE_REINICIO, SINAL_DE_VEREDITO, EstadoDaRaia, Linha, Registro
+
 from comum.opcoes import MOMENTOS, Queda
 from comum.pasta import RAIZ
 from comum.raias import SINAL_DE_QUEDA, TRACO_DE_VOLTA
@@ -24,10 +27,8 @@ from duas_fases.diagrama import COORDENADOR
 from simulacao import loja_2pc, loja_saga
 from simulacao.busca import Plano
 from simulacao.casos import CENARIO
-from simulacao.historia import LojaSimulada
 from simulacao.loja_2pc import Loja2PC
 from simulacao.loja_saga import LojaSaga
-from simulacao.registro import SINAL_DE_REINICIO, SINAL_DE_VEREDITO, EstadoDaRaia, Linha, Registro
 from simulacao.relato import dizer_venda
 
 PAGINA = Path(__file__).with_name("lado-a-lado.html")

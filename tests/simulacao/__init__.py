@@ -6,15 +6,16 @@ em cada ponto, e com cada par de falhas, e o veredito da própria loja diz se el
 (É a verificação sem estados de Godefroid, "Model Checking for Programming Languages using
 VeriSoft", POPL 1997.) Leia nesta ordem:
 
-    busca.py        as falhas, o plano e a busca
-    casos.py        os pedidos de cada história
-    historia.py     o que as duas lojas simuladas têm em comum: rodar, morrer e julgar
-    banco.py        um SQLite na memória, que sabe o que uma queda de energia levaria
-    loja_2pc.py     o monolito, com um log e uma rede simulados
-    loja_saga.py    os microsserviços, com filas simuladas
-
-Até aí é o verificador. O resto serve a quem o usa: registro.py guarda os passos de uma história,
-relato.py os desenha nas raias, e correcao.py carrega o arquivo de um aluno.
+    rodar e matar   busca.py       as falhas, o plano e a busca
+                    casos.py       os pedidos de cada história
+                    loja.py        o que as duas lojas simuladas têm em comum
+                    banco.py       um SQLite na memória, que sabe o que uma queda de energia leva
+                    loja_2pc.py    o monolito, com um log e uma rede simulados
+                    loja_saga.py   os microsserviços, com filas simuladas
+    julgar          juiz.py        diz o que deu errado numa história
+                    correcao.py    põe o arquivo de um aluno à prova
+    contar          narrador.py    observa uma história e guarda os passos
+                    relato.py      desenha os passos nas raias
 
 Ficam de fora três falhas ou mais, duas cópias de um serviço e tudo o que depende do relógio.
 """

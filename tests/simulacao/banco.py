@@ -7,8 +7,10 @@ história seguinte. Dentro dela, há duas marcas (SAVEPOINT):
     transacao   o BEGIN do programa, aonde um ROLLBACK ou uma morte voltam
 """
 
+import re
 import sqlite3
 from collections.abc import Callable
+from functools import cache
 from typing import Any
 
 from comum.banco import Banco
@@ -18,16 +20,16 @@ from comum.pasta import executar_comandos
 class BancoSimulado(Banco):
     """O banco de um participante ou de um serviço. sql: cria as tabelas dele.
 
-    ao_escrever é chamada a cada escrita de uma transação. Um COMMIT, ou uma escrita avulsa, é uma
-    gravação, e fica entre antes_de_gravar("do COMMIT") e depois_de_gravar().
+    Chama ao_escrever(tabela) a cada escrita. Uma gravação é um COMMIT ou uma escrita sem transação.
+    Ela fica entre antes_de_gravar(a tabela, ou "" num COMMIT) e depois_de_gravar(se foi um COMMIT).
     """
 
     def __init__(
         self,
         sql: str,
-        ao_escrever: Callable[[], None],
+        ao_escrever: Callable[[str], None],
         antes_de_gravar: Callable[[str], None],
-        depois_de_gravar: Callable[[], None],
+        depois_de_gravar: Callable[[bool], None],
     ):
         super().__init__()
         self.ao_escrever = ao_escrever
@@ -35,6 +37,7 @@ class BancoSimulado(Banco):
         self.depois_de_gravar = depois_de_gravar
         self.de_verdade = sqlite3.Cursor(self).execute
         self.aberta = False  # se o programa está no meio de uma transação
+        self.escreveu = False  # se a transação aberta tem o que gravar
         self.forcada = True  # se a próxima gravação espera pelo disco
         self.tem_o_que_perder = False  # se há uma gravação depois da última forçada
         sqlite3.Cursor(self).executescript(f"{sql}; BEGIN")
@@ -93,23 +96,33 @@ class BancoSimulado(Banco):
         elif comando == "ROLLBACK":
             self._desfazer()
         elif comando == "COMMIT":
-            self.antes_de_gravar("do COMMIT")
-            self.de_verdade("RELEASE transacao")
-            self.aberta = False
-            self._gravou()
+            self._fazer_o_commit()
         elif self.aberta:
-            self.ao_escrever()
+            self.ao_escrever(_tabela_de(sql))
             executar(sql, valores)
+            self.escreveu = True
         else:
-            self.antes_de_gravar("de uma gravação")
+            self.antes_de_gravar(_tabela_de(sql))
+            self.ao_escrever(_tabela_de(sql))
             executar(sql, valores)
-            self._gravou()
+            self._gravar()
+            self.depois_de_gravar(False)
+
+    def _fazer_o_commit(self) -> None:
+        if self.escreveu:
+            self.antes_de_gravar("")
+        self.de_verdade("RELEASE transacao")
+        self.aberta = False
+        if self.escreveu:  # como no SQLite, uma transação que só leu não leva nada ao disco
+            self._gravar()
+        self.depois_de_gravar(True)
 
     def _abrir(self) -> None:
         if self.aberta:
             raise sqlite3.OperationalError("uma transação não pode ficar dentro de outra")
         self.de_verdade("SAVEPOINT transacao")
         self.aberta = True
+        self.escreveu = False
 
     def _desfazer(self) -> None:
         if self.aberta:
@@ -117,11 +130,16 @@ class BancoSimulado(Banco):
             self.de_verdade("RELEASE transacao")
         self.aberta = False
 
-    def _gravou(self) -> None:
+    def _gravar(self) -> None:
         if self.forcada:
             self.de_verdade("SAVEPOINT disco")  # ROLLBACK TO volta à mais nova com este nome
         self.tem_o_que_perder = not self.forcada
-        self.depois_de_gravar()
+
+
+@cache
+def _tabela_de(sql: str) -> str:
+    achado = re.search(r"(?i)\b(?:INTO|UPDATE|FROM|TABLE)\s+(\w+)", sql)
+    return achado[1] if achado else "seu banco"
 
 
 class CursorSimulado(sqlite3.Cursor):

@@ -1,42 +1,54 @@
-"""Os pedidos das histórias. Um caso é uma lista deles, e quem não tem id ganha p-1, p-2..."""
+"""Os pedidos de cada história."""
 
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from comum.pedido import CENARIOS, PedidoNovo, novo_pedido
 
 
-class Venda(NamedTuple):
-    """Um pedido, e o estado em que ele termina se nada falhar."""
+class Caso(NamedTuple):
+    """O que os clientes pedem. Quem não tem id ganha p-1, p-2..."""
 
-    pedido: PedidoNovo
-    fim: str
+    pedidos: list[PedidoNovo]
+    fins: Sequence[str] = ()  # o estado de cada pedido, se nada falhar
+    simultaneos: int = 1  # como --simultaneos; na saga, os pedidos sempre andam juntos
 
 
-Caso = list[Venda]
+def _do_cenario(nome: str) -> list[PedidoNovo]:
+    return [novo_pedido(*campos) for campos in CENARIOS[nome]]
+
 
 PERTO, LONGE = "01310-100", "69900-062"  # Envio só entrega no primeiro CEP
 
-CENARIO: dict[str, Caso] = {
-    nome: [Venda(novo_pedido(*campos), "concluido" if nome == "sucesso" else "cancelado")]
-    for nome, campos in CENARIOS.items()
+DE_UM_PEDIDO = {
+    "sucesso": Caso(_do_cenario("sucesso"), ["concluido"]),
+    "sem-estoque": Caso(_do_cenario("sem-estoque"), ["cancelado"]),
+    "pagamento-recusado": Caso(_do_cenario("pagamento-recusado"), ["cancelado"]),
+    "envio-recusado": Caso(_do_cenario("envio-recusado"), ["cancelado"]),
 }
-DUAS_CANECAS = [Venda(novo_pedido("ana", "caneca", 2, PERTO), "concluido")]
+DUAS_CANECAS = Caso([novo_pedido("ana", "caneca", 2, PERTO)], ["concluido"])
 
 # Dois pedidos mostram o que um só não mostra, como um lote ou duas dúvidas ao mesmo tempo.
-UM_VAI_E_OUTRO_VOLTA = [
-    Venda(novo_pedido("ana", "livro", 2, PERTO), "concluido"),
-    Venda(novo_pedido("ana", "livro", 1, LONGE), "cancelado"),
-]
-SALDO_PARA_UM_SO = [
-    Venda(novo_pedido("bruno", "livro", 2, PERTO), "concluido"),
-    Venda(novo_pedido("bruno", "livro", 1, PERTO), "cancelado"),
-]
-IDS_PARECIDOS = [
-    Venda({**novo_pedido("ana", "livro", 2, PERTO), "id": "p-10"}, "concluido"),
-    Venda({**novo_pedido("bruno", "caneca", 1, PERTO), "id": "p-1"}, "concluido"),
-]
-ULTIMOS_NOTEBOOKS = [  # só na saga: no 2PC, Ana leva os dois
-    Venda(novo_pedido("carla", "notebook", 2, PERTO), "cancelado"),
-    Venda(novo_pedido("ana", "notebook", 2, PERTO), "cancelado"),
-]
-TODOS = [*CENARIO.values(), UM_VAI_E_OUTRO_VOLTA, SALDO_PARA_UM_SO, IDS_PARECIDOS]
+UM_VAI_E_OUTRO_VOLTA = Caso(
+    [novo_pedido("ana", "livro", 2, PERTO), novo_pedido("ana", "livro", 1, LONGE)],
+    ["concluido", "cancelado"],
+)
+SALDO_PARA_UM_SO = Caso(
+    [novo_pedido("bruno", "livro", 2, PERTO), novo_pedido("bruno", "livro", 1, PERTO)],
+    ["concluido", "cancelado"],
+)
+IDS_PARECIDOS = Caso(
+    [
+        {**novo_pedido("ana", "livro", 2, PERTO), "id": "p-10"},
+        {**novo_pedido("bruno", "caneca", 1, PERTO), "id": "p-1"},
+    ],
+    ["concluido", "concluido"],
+)
+TODOS = [*DE_UM_PEDIDO.values(), UM_VAI_E_OUTRO_VOLTA, SALDO_PARA_UM_SO, IDS_PARECIDOS]
+
+# Nestes, os dois pedidos andam juntos também no 2PC.
+DISPUTA = Caso(_do_cenario("disputa"), simultaneos=2)
+TRINTA_CANECAS_CADA = Caso(  # há 50, e as duas podem pagar
+    [novo_pedido("ana", "caneca", 30, PERTO), novo_pedido("carla", "caneca", 30, PERTO)],
+    simultaneos=2,
+)

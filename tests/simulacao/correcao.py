@@ -13,16 +13,17 @@ from unittest.mock import patch
 import pytest
 
 from simulacao.busca import Falha
-from simulacao.casos import CENARIO, TODOS, UM_VAI_E_OUTRO_VOLTA
-from simulacao.historia import Codigo, LojaSimulada, contraexemplo
+from simulacao.casos import DE_UM_PEDIDO, TODOS, UM_VAI_E_OUTRO_VOLTA
+from simulacao.juiz import contraexemplo
+from simulacao.loja import Codigo, LojaSimulada
 from simulacao.loja_2pc import Loja2PC
 from simulacao.loja_saga import LojaSaga
 from simulacao.relato import contar
 
 # Todos os casos são tentados com uma falha. Com duas, que demoram mais, só estes.
 COM_DUAS_FALHAS = {
-    Loja2PC: [*CENARIO.values(), UM_VAI_E_OUTRO_VOLTA],
-    LojaSaga: [*CENARIO.values()],
+    Loja2PC: [*DE_UM_PEDIDO.values(), UM_VAI_E_OUTRO_VOLTA],
+    LojaSaga: [*DE_UM_PEDIDO.values()],
 }
 VARIAVEIS_MORREM = "Lembre que as variáveis morrem com o programa. Só fica o que foi gravado."
 ENERGIA_APAGA = "Sem energia, some o que não foi forçado ao disco, como um confirmar recente."
@@ -43,10 +44,10 @@ def corrigir(arquivo: Path, loja: type[Loja2PC | LojaSaga]) -> str:
         return f"{arquivo.name}, linha {erro.lineno or 1}: {erro.msg}"
     with _sem_pausas():
         with redirect_stdout(io.StringIO()), redirect_stderr(io.StringIO()):
-            com_uma = contraexemplo((loja(codigo, caso) for caso in TODOS), max_falhas=1)
-            historia = com_uma or contraexemplo(
-                loja(codigo, caso) for caso in COM_DUAS_FALHAS[loja]
-            )
+            historia = contraexemplo((loja(codigo, caso) for caso in TODOS), max_falhas=1)
+            if not historia:
+                lojas = (loja(codigo, caso) for caso in COM_DUAS_FALHAS[loja])
+                historia = contraexemplo(lojas, max_falhas=2)
         if not historia:
             return ""
         relato = contar(historia)  # só agora os `print` do aluno aparecem
@@ -74,7 +75,7 @@ def carregar(arquivo: Path, arvore: ast.Module) -> Codigo:
         exec(compilado, vars(modulo))
         return modulo
 
-    return Codigo(str(arquivo), executar_o_arquivo)
+    return Codigo(executar_o_arquivo, str(arquivo))
 
 
 def _pega_tudo(tratador: ast.ExceptHandler) -> bool:

@@ -1,91 +1,97 @@
 """O monolito simulado. Os participantes são os de verdade, e só o log e a rede são daqui."""
 
-from collections.abc import Iterable
-from itertools import chain
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import pedidos
 from app import ESQUEMAS, PARTICIPANTES, duvidas_de, participantes_de
-from comum.opcoes import Queda
+from comum.opcoes import QuemCai
 from comum.pedido import Pedido
-from comum.raias import SINAL_DE_QUEDA, Passo
+from comum.raias import Passo
 from comum.veredito import Duvidas, situacao
 from duas_fases import coordenador
 from duas_fases.diagrama import COORDENADOR
 from duas_fases.falhas import LogComPassos, ParticipanteNaRede, Rede
 from duas_fases.participante import SemResposta
+from duas_fases.revezamento import Revezamento, Vez
 from simulacao.banco import BancoSimulado
-from simulacao.busca import Falha
+from simulacao.busca import Falha, Plano
 from simulacao.casos import Caso
-from simulacao.historia import Codigo, Defeito, LojaSimulada, Morte
-from simulacao.registro import EstadoDaRaia
+from simulacao.loja import Codigo, CodigoReprovado, LojaSimulada, Observador, ProgramaMorto
 
-CODIGO_REAL = Codigo(coordenador.__file__, lambda: coordenador)
+CODIGO_REAL = Codigo(lambda: coordenador)
 
 
 class Loja2PC(LojaSimulada):
-    """codigo: tem `conduzir` e `recuperar`. queda e cair_em: como --falha e --cair-em."""
+    """codigo: tem `conduzir` e `recuperar`. quem_cai e cair_em: como --falha e --cair-em."""
 
     raias = [COORDENADOR, *PARTICIPANTES]
     quem = COORDENADOR
-    a_conduzir: list[Pedido]  # os pedidos que ainda não chegaram ao coordenador
-    vistos_concluidos: list[str]  # os ids dos que o cliente viu concluídos
 
     def __init__(
-        self, codigo: Codigo, caso: Caso, queda: Queda | None = None, cair_em: int | None = None
+        self,
+        codigo: Codigo,
+        caso: Caso,
+        quem_cai: QuemCai | None = None,
+        cair_em: int | None = None,
     ):
         super().__init__(codigo, caso, ESQUEMAS)
-        self.queda = queda
+        self.quem_cai = quem_cai
         self.cair_em = cair_em
+
+    def recomecar(self, plano: Plano, observador: Observador) -> None:
+        """Um pedido só sai de `a_conduzir` quando chega ao coordenador, e ninguém o repete."""
+        super().recomecar(plano, observador)
         self.log: list[str] = []
+        self.a_conduzir = (pedidos.criar(id, novo) for id, novo in self.pedidos.items())
 
     def trabalhar(self) -> None:
         """Roda o programa, e roda de novo enquanto a execução anterior teve alguma falha."""
-        self.a_conduzir = [pedidos.criar(id, venda.pedido) for id, venda in self.caso.items()]
-        self.log.clear()
-        self.vistos_concluidos = []
-        rede = RedeSimulada(self, self.queda, self.cair_em)
-        while self._executar_com_falha(rede):
-            self.registrar_reinicio(rede.fora_do_ar or COORDENADOR)
-            rede = RedeSimulada(self, queda=None, cair_em=None)
+        rede = RedeSimulada(self, self.quem_cai)
+        cair_em = self.cair_em
+        while True:
+            caiu = self._executar_ate_o_fim(rede, cair_em)
+            if not caiu and not rede.houve_silencio:
+                return
+            self.observador.ao_parar()
+            if caiu:
+                self.trazer_de_volta(caiu)
+            else:
+                self.dar_passo(Passo("", COORDENADOR, "log", "na execução seguinte, recupera"))
+            rede, cair_em = RedeSimulada(self, quem_cai=None), None
 
-    def _executar_com_falha(self, rede: "RedeSimulada") -> bool:
-        """Roda o programa uma vez e diz se houve uma falha, que pede outra recuperação."""
-        falhou = True
+    def _executar_ate_o_fim(self, rede: Rede, cair_em: int | None) -> str:
+        """Roda o programa uma vez e devolve a raia de quem caiu, ou ""."""
+        caiu = COORDENADOR
         try:
-            self.executar(rede)
+            self.executar(rede, cair_em)
             self.talvez_faltar_energia()
-            falhou = rede.houve_silencio or bool(rede.fora_do_ar)
+            caiu = rede.fora_do_ar
         except SemResposta:
-            self.registrar_falha("termina com SemResposta")
-        except Morte:
+            self.dar_passo(Passo("", COORDENADOR, "queda", "termina com SemResposta"))
+        except ProgramaMorto:
             pass
         self.enterrar()
-        return falhou
+        return caiu
 
-    def executar(self, rede: Rede) -> None:
+    def executar(self, rede: Rede, cair_em: int | None) -> None:
         """Faz o que app.py faz. Tudo aqui é novo, porque as variáveis morrem com o programa."""
         funcoes = self.codigo.carregar()
         participantes = self.participantes_na(rede)
         log = LogSimulado(self, rede)
-        funcoes.recuperar(list(participantes), log)
-        rede.comecar_pedidos(sem_desenho=False)
-        while self.a_conduzir:
-            pedido = self.a_conduzir.pop(0)
+
+        def conduzir_um(pedido: Pedido) -> None:
             funcoes.conduzir(pedido, list(participantes), log)
             if situacao(self.bancos, pedido["id"]) == "concluido":
                 self.vistos_concluidos.append(pedido["id"])
 
+        funcoes.recuperar(list(participantes), log)
+        rede.numerar_do_comeco(cair_em)
+        rede.revezamento.conduzir_todos(self.a_conduzir, conduzir_um, self.caso.simultaneos)
+
     def participantes_na(self, rede: Rede) -> list[ParticipanteNaRede]:
         """Devolve os participantes que o coordenador recebe."""
         return [ParticipanteNaRede(quem, rede) for quem in participantes_de(self.bancos)]
-
-    def conferir(self) -> str:
-        """Além do veredito, confere a durabilidade: o que o cliente viu concluído continua lá."""
-        for id in self.vistos_concluidos:
-            if situacao(self.bancos, id) != "concluido":
-                return f"O cliente viu {id} concluido, e depois isso se perdeu."
-        return super().conferir()
 
     def bancos_do_programa(self) -> Iterable[BancoSimulado]:
         """Há um programa só, com todos os bancos."""
@@ -95,44 +101,57 @@ class Loja2PC(LojaSimulada):
         """Devolve {id: quem tem uma promessa dele}."""
         return duvidas_de(self.bancos)
 
-    def estados(self) -> dict[str, EstadoDaRaia]:
-        """Acrescenta o log e as travas."""
-        estados = {
-            COORDENADOR: EstadoDaRaia(", ".join(self.log) or "nada", "no log"),
-            **super().estados(),
-        }
-        for quem in participantes_de(self.bancos):
-            travas = tuple(chain.from_iterable(quem.travas().values()))
-            estados[quem.nome] = estados[quem.nome]._replace(travas=travas)
-        return estados
+    def travas(self, raia: str) -> dict[str, list[str]]:
+        """Devolve {id: o que ele trava nesta raia}."""
+        participantes = {quem.nome: quem for quem in participantes_de(self.bancos)}
+        return participantes[raia].travas.por_pedido() if raia in participantes else {}
+
+    def no_log(self, id: str) -> bool:
+        """Diz se o log decide este pedido."""
+        return f"{id} CONFIRMAR" in self.log
 
 
 class RedeSimulada(Rede):
     """Uma rede em que qualquer mensagem pode ficar sem resposta. A seguinte volta a funcionar."""
 
-    def __init__(self, loja: Loja2PC, queda: Queda | None, cair_em: int | None):
-        super().__init__(queda, cair_em)
+    def __init__(self, loja: Loja2PC, quem_cai: QuemCai | None):
+        super().__init__(quem_cai)
         self.loja = loja
+        self.revezamento = RevezamentoSimulado(loja.plano)
         self.houve_silencio = False
 
     def acompanhar(self, passo: Passo) -> None:
-        """Registra o passo. Se o participante escreveu algo, a linha é a da última escrita dele."""
+        """Dá o passo e, se é o de --cair-em, mata o programa."""
         if not isinstance(passo.pedido, str):
-            raise Defeito('Essa chamada recebe o id, como pedido["id"], e não o pedido inteiro.')
-        escritas = self.loja.escritas
-        self.loja.registrar_passo(passo, escritas[-1] if escritas else None)
+            raise CodigoReprovado('Essa chamada recebe o id, como pedido["id"], e não o pedido.')
+        self.loja.dar_passo(passo)
         if passo.numero == self.cair_em:
-            self.loja.morrer(
-                Passo(passo.pedido, COORDENADOR, "Coordenador morre", sinal=SINAL_DE_QUEDA)
-            )
+            self.loja.morrer(Passo("", COORDENADOR, "queda", "Coordenador morre"))
 
     def responde(self, quem: str) -> bool:
         """É um ponto de falha, antes e depois de o participante agir."""
         self.loja.contar_efeito()
         if self.loja.plano.agora(Falha.SILENCIO):
             self.houve_silencio = True
+            self.loja.dar_passo(Passo("", quem, "problema", "uma mensagem se perde"))
             return False
         return super().responde(quem)
+
+
+class RevezamentoSimulado(Revezamento):
+    """Um pedido pode perder a vez. Dali em diante, ele só anda quando nenhum outro pode."""
+
+    def __init__(self, plano: Plano):
+        super().__init__()
+        self.plano = plano
+        self.atrasada: Vez | None = None
+
+    def podem_andar(self) -> Iterator[Vez]:
+        """É um ponto de falha, se mais de um pedido pode andar."""
+        vezes = sorted(super().podem_andar(), key=lambda vez: vez is self.atrasada)
+        if len(vezes) > 1 and self.plano.agora(Falha.ATRASO):
+            self.atrasada = vezes.pop(0)
+        return iter(vezes)
 
 
 class LogSimulado(LogComPassos):
@@ -142,12 +161,21 @@ class LogSimulado(LogComPassos):
         super().__init__(Path(), rede)
         self.loja = loja
 
+    def decidir(self, id: str) -> None:
+        """Uma decisão já tem o seu passo."""
+        self._gravar(f"{id} CONFIRMAR")
+        self.rede.dar_passo(id, COORDENADOR, "log", "CONFIRMAR", nota="no log")
+
     def forcar(self, linha: str) -> None:
-        """É um ponto de morte, como toda gravação."""
-        self.loja.talvez_morrer()
-        self.loja.log += f"{linha}".splitlines()
+        """Grava um texto qualquer, e isso também é um passo."""
+        self._gravar(f"{linha}")
+        self.loja.dar_passo(Passo("", COORDENADOR, "log", f"grava no log: {linha}"))
 
     def linhas(self) -> list[str]:
         """Devolve tudo o que já foi gravado."""
         self.loja.contar_efeito()
-        return [linha.strip() for linha in self.loja.log if linha.strip()]
+        return [linha for linha in self.loja.log if linha]
+
+    def _gravar(self, texto: str) -> None:
+        self.loja.talvez_morrer("gravar no log")
+        self.loja.log += texto.splitlines()

@@ -2,24 +2,28 @@
 
 from collections.abc import Iterable
 from importlib import import_module
+from pathlib import Path
+from types import ModuleType
 
-from comum.opcoes import Queda
+from comum.opcoes import QuemCai
 from comum.pasta import Esquemas
 from comum.raias import Passo, passo_de_queda
-from saga import servico as modulo_do_servico
+from comum.veredito import PARTES
 from saga.coreografia import EVENTOS, SERVICOS, Evento
 from saga.diagrama import passos_de
-from saga.servico import RESPOSTAS, Servico
-from servico_pedidos import abrir_sagas, gravar_pedidos
+from saga.servico import RESPOSTAS, FilaDeEventos, Servico
 from simulacao.banco import BancoSimulado
 from simulacao.busca import Falha, Plano
 from simulacao.casos import Caso
-from simulacao.historia import Codigo, Defeito, LojaSimulada, Morte
-from simulacao.registro import SINAL_INTERNO, EstadoDaRaia
+from simulacao.loja import Codigo, CodigoReprovado, LojaSimulada, Observador, ProgramaMorto
 
-CODIGO_REAL = Codigo(modulo_do_servico.__file__, lambda: Servico)
-OUVE = {nome: import_module(f"servico_{nome}").OUVE for nome in SERVICOS}
-ESQUEMAS = {nome: import_module(f"servico_{nome}").TABELAS + RESPOSTAS for nome in SERVICOS}
+CODIGO_REAL = Codigo(lambda: Servico)
+MODULOS = {nome: import_module(f"servico_{nome}") for nome in SERVICOS}
+ESQUEMAS = {nome: modulo.TABELAS + RESPOSTAS for nome, modulo in MODULOS.items()}
+ARQUIVOS = {nome: str(modulo.__file__) for nome, modulo in MODULOS.items()}
+COMPILADOS = {
+    nome: compile(Path(arquivo).read_bytes(), arquivo, "exec") for nome, arquivo in ARQUIVOS.items()
+}
 
 
 class PublicacaoRecusada(Exception):
@@ -27,47 +31,54 @@ class PublicacaoRecusada(Exception):
 
 
 class LojaSaga(LojaSimulada):
-    """codigo: tem `processar_lote` e `responder`. queda: como --falha."""
+    """codigo: tem `processar_lote` e `agir_uma_vez`. quem_cai: como --falha.
+
+    pedidos_cai_apos: o id de um evento. Pedidos morre logo depois que alguém o publica.
+    """
 
     raias = SERVICOS
 
-    # `abrir_a_loja` começa cada história com estes do zero:
-    servicos: dict[str, "ServicoSimulado"]
-    prioridade: list[str]  # de quem tem trabalho, a vez é do primeiro desta lista
-    sagas_abertas: bool  # se Pedidos já publicou os pendentes, nesta conexão
-    queda_por_vir: Queda | None  # a de --falha, que só acontece uma vez
-    fora_do_ar: str  # quem caiu por --falha e ainda não voltou
-
     def __init__(
-        self, codigo: Codigo, caso: Caso, queda: Queda | None = None, esquemas: Esquemas = ESQUEMAS
+        self,
+        codigo: Codigo,
+        caso: Caso,
+        quem_cai: QuemCai | None = None,
+        pedidos_cai_apos: str = "",
+        esquemas: Esquemas = ESQUEMAS,
     ):
+        self.quem_cai = quem_cai
+        self.pedidos_cai_apos = pedidos_cai_apos
         super().__init__(codigo, caso, esquemas)
-        self.queda = queda
+
+    def recomecar(self, plano: Plano, observador: Observador) -> None:
+        """As filas começam vazias, e ninguém está fora do ar."""
+        super().recomecar(plano, observador)
+        self.quem = "pedidos"
         self.filas = {nome: FilaSimulada(self, nome) for nome in SERVICOS}
+        self.prioridade = list(SERVICOS)  # de quem tem trabalho, a vez é do primeiro desta lista
+        self.publicados: set[str] = set()  # os ids dos eventos
+        self.fora_do_ar = ""  # quem caiu fora do plano, e só volta quando todos param
+        self.ja_voltou = False
 
     def trabalhar(self) -> None:
-        """Dá a vez a um serviço depois do outro. Quem caiu por --falha volta quando todos param."""
+        """Dá a vez a um serviço depois do outro."""
         self.abrir_a_loja()
         self._dar_a_vez_a_todos()
         if self.fora_do_ar:
-            self.registrar_reinicio(self.fora_do_ar)
-            self.fora_do_ar = ""
+            self.observador.ao_parar()
+            self.trazer_de_volta(self.fora_do_ar)
+            self.fora_do_ar, self.ja_voltou = "", True
             self._dar_a_vez_a_todos()
 
     def abrir_a_loja(self) -> None:
         """Inicia os serviços e grava os pedidos. Aqui, nada falha ainda."""
-        self.quem = "pedidos"
-        self.filas = {nome: FilaSimulada(self, nome) for nome in SERVICOS}
         self.servicos = {nome: ServicoSimulado(self, nome) for nome in SERVICOS}
-        self.prioridade = list(SERVICOS)
-        self.queda_por_vir = self.queda
-        self.fora_do_ar = ""
-        self.sagas_abertas = False
-        plano, self.plano = self.plano, Plano()  # um plano vazio, só enquanto os pedidos entram
-        gravar_pedidos(self.servicos["pedidos"], [venda.pedido for venda in self.caso.values()])
-        self.plano = plano
-        for id in self.caso:
-            self.registrar_trabalho(Passo(id, "pedidos", "criar", sinal=SINAL_INTERNO))
+        porta = self.servicos["pedidos"]
+        self.ultima_funcao = porta.modulo.criar
+        with self.sem_falhas():
+            for id, novo in self.pedidos.items():
+                self.observador.ao_agir(Passo(id, "pedidos", "trabalho", "criar"))
+                porta.modulo.gravar_pedidos(porta, [{**novo, "id": id}])
 
     def _dar_a_vez_a_todos(self) -> None:
         while candidatos := [nome for nome in self.prioridade if self._tem_trabalho(nome)]:
@@ -80,105 +91,119 @@ class LojaSaga(LojaSimulada):
                 self.prioridade.append(self.quem)
             elif falha is Falha.PERDA:
                 self.filas = {nome: FilaSimulada(self, nome) for nome in SERVICOS}
-                self.sagas_abertas = False
-                self.registrar_falha("o RabbitMQ perde tudo")
+                self.dar_passo(Passo("", self.quem, "problema", "o RabbitMQ perde tudo"))
             else:
                 self._dar_a_vez(self.servicos[self.quem], self.filas[self.quem])
+                self._talvez_matar_pedidos()
 
     def _tem_trabalho(self, nome: str) -> bool:
-        if nome == "pedidos" and not self.sagas_abertas:
-            return True
-        return nome != self.fora_do_ar and bool(self.filas[nome].esperando)
+        fila = self.filas[nome]
+        falta_recuperar = nome == "pedidos" and fila.conexao_nova  # os outros não têm o que fazer
+        return nome != self.fora_do_ar and (falta_recuperar or fila.esperar())
 
-    def _dar_a_vez(self, servico: "ServicoSimulado", fila: "FilaSimulada") -> None:
-        """É uma volta do laço de mensageria/consumidor.py."""
+    def _dar_a_vez(self, servico: Servico, fila: "FilaSimulada") -> None:
+        """Faz o que o laço de mensageria/consumidor.py faz."""
         try:
-            if servico.nome == "pedidos" and not self.sagas_abertas:
-                abrir_sagas(servico, fila, 0)
-                self.sagas_abertas = True
-            else:
-                servico.funcoes.processar_lote(servico, fila)
+            if fila.conexao_nova:
+                fila.conexao_nova = False
+                self.recuperar(servico, fila)
+            servico.dar_uma_volta(fila)
             self.talvez_faltar_energia()
         except PublicacaoRecusada:
-            self._reconectar(fila)
-        except Morte:
+            self._reconectar(servico.nome)
+        except ProgramaMorto:
             self.enterrar()
-            self.servicos[servico.nome] = ServicoSimulado(self, servico.nome)
-            self._reconectar(fila)
+            self._reiniciar(servico.nome)
+            if servico.nome != self.fora_do_ar:
+                self.trazer_de_volta(servico.nome)
 
-    def _reconectar(self, fila: "FilaSimulada") -> None:
-        self.filas[self.quem] = FilaSimulada(self, self.quem, fila.sem_ack + fila.esperando)
-        if self.quem == "pedidos":
-            self.sagas_abertas = False
+    def recuperar(self, servico: Servico, fila: "FilaSimulada") -> None:
+        """Chama a recuperação de verdade, que os primeiros degraus ainda não têm."""
+        servico.recuperar(fila)
+
+    def _talvez_matar_pedidos(self) -> None:
+        if self.pedidos_cai_apos in self.publicados and not self.fora_do_ar and not self.ja_voltou:
+            self.fora_do_ar = "pedidos"
+            self.dar_passo(Passo("", "pedidos", "queda", "Pedidos morre"))
+            self._reiniciar("pedidos")
+
+    def _reiniciar(self, nome: str) -> None:
+        self.servicos[nome] = ServicoSimulado(self, nome)
+        self._reconectar(nome)
+
+    def _reconectar(self, nome: str) -> None:
+        antiga = self.filas[nome]
+        self.filas[nome] = FilaSimulada(self, nome, antiga.sem_ack + antiga.esperando)
 
     def entregar(self, evento: Evento) -> None:
         """Faz o papel do exchange: copia o evento para a fila de cada ouvinte."""
+        self.publicados.add(evento.id)
         for ouvinte in EVENTOS[evento.tipo].ouvintes:
             self.filas[ouvinte].esperando.append(evento)
-        if self.narrando:
-            for passo in passos_de(evento):
-                self.registrar_passo(passo)
+        for passo in passos_de(evento):
+            self.dar_passo(passo)
 
-    def depois_de_gravar(self) -> None:
-        """O que o serviço fez só vira um passo quando é gravado."""
-        servico = self.servicos[self.quem]
-        for passo in servico.sem_gravar.values():
-            self.registrar_trabalho(passo)
-        servico.sem_gravar.clear()
-
-    def registrar_trabalho(self, passo: Passo) -> None:
-        """Registra o passo com a linha da primeira escrita, que é a da função de negócio."""
-        self.registrar_passo(passo, self.escritas[0] if self.escritas else None)
-
-    def conferir(self) -> str:
-        """Além do veredito, confere que nenhum evento ficou na fila."""
-        erro = super().conferir()
-        for nome, fila in self.filas.items():
-            if fila.sem_ack and not erro:
-                return f"{nome.capitalize()} não deu o ack, e a fila nunca esquece o evento."
-        return erro
+    def depois_de_gravar(self, em_transacao: bool) -> None:
+        """Agora o serviço pode publicar o que respondeu."""
+        self.servicos[self.quem].sem_gravar.clear()
+        super().depois_de_gravar(em_transacao)
 
     def bancos_do_programa(self) -> Iterable[BancoSimulado]:
         """Cada serviço é um programa, com um banco só."""
         return [self.bancos[self.quem]]
 
-    def estados(self) -> dict[str, EstadoDaRaia]:
-        """Acrescenta as filas."""
-        estados = super().estados()
-        for nome, fila in self.filas.items():
-            tipos = tuple(evento.tipo for evento in fila.sem_ack + fila.esperando)
-            estados[nome] = estados[nome]._replace(fila=tipos)
-        return estados
+    def arquivos_do_aluno(self) -> list[str]:
+        """Se o protocolo é o da loja, o aluno mexeu nos serviços."""
+        return [self.codigo.arquivo] if self.codigo.arquivo else list(ARQUIVOS.values())
+
+    def na_fila(self, raia: str) -> list[str]:
+        """Devolve os ids dos eventos que a fila desta raia guarda, entregues ou não."""
+        fila = self.filas[raia]
+        return [evento.id for evento in fila.sem_ack + fila.esperando]
 
 
 class ServicoSimulado(Servico):
     """Um serviço que acabou de ser iniciado, com as funções do código à prova."""
 
     def __init__(self, loja: LojaSaga, nome: str):
-        super().__init__(nome, OUVE[nome], loja.bancos[nome])
+        # O arquivo do serviço roda outra vez, porque as variáveis dele morrem com o programa.
+        self.modulo = ModuleType(MODULOS[nome].__name__)
+        self.modulo.__file__ = ARQUIVOS[nome]
+        exec(COMPILADOS[nome], vars(self.modulo))
+        super().__init__(nome, self.modulo.OUVE, loja.bancos[nome])
         self.loja = loja
         self.funcoes = loja.codigo.carregar()
-        self.sem_gravar: dict[str, Passo] = {}  # {id de uma resposta: o trabalho que a produziu}
+        self.tratados: set[str] = set()  # os ids dos eventos em que ele agiu, nesta vida
+        self.sem_gravar: set[str] = set()  # os ids das respostas que esperam o COMMIT
 
-    def responder(self, evento: Evento) -> Evento:
-        """Chama o `responder` do código à prova."""
-        resposta: Evento = self.funcoes.responder(self, evento)
+    def processar_lote(self, fila: FilaDeEventos) -> None:
+        """Chama o `processar_lote` do código à prova."""
+        self.funcoes.processar_lote(self, fila)
+
+    def agir_uma_vez(self, evento: Evento) -> Evento:
+        """Chama o `agir_uma_vez` do código à prova."""
+        resposta: Evento = self.funcoes.agir_uma_vez(self, evento)
         return resposta
 
     def agir(self, evento: Evento) -> Evento:
         """Age de verdade e lembra que falta gravar."""
+        self.loja.ultima_funcao = self.ouve[evento.tipo]
         resposta = super().agir(evento)
-        funcao = getattr(self.ouve[evento.tipo], "__name__", "agir")
-        self.sem_gravar[resposta.id] = passo_interno(evento, self.nome, funcao)
-        if not self.banco.in_transaction:
-            self.loja.depois_de_gravar()
+        self.tratados.add(evento.id)
+        passo = passo_de_trabalho(self, evento, resposta)
+        if self.banco.in_transaction:
+            self.sem_gravar.add(resposta.id)
+            self.loja.observador.ao_agir(passo)
+        else:
+            self.loja.dar_passo(passo)
         return resposta
 
     def anotada(self, causa: str) -> Evento | None:
         """Consulta de verdade e, se acha, faz disso um passo."""
         resposta = super().anotada(causa)
         if resposta:
-            self.loja.registrar_passo(passo_interno(resposta, self.nome, "já anotado"))
+            texto = f"acha anotado: {resposta.tipo}"
+            self.loja.dar_passo(Passo(resposta.id_do_pedido, self.nome, "releitura", texto))
         return resposta
 
 
@@ -191,6 +216,11 @@ class FilaSimulada:
         self.esperando = list(esperando)
         self.sem_ack: list[Evento] = []
         self.entregas = 0
+        self.conexao_nova = True
+
+    def esperar(self) -> bool:
+        """Diz se há algum evento para receber."""
+        return bool(self.esperando)
 
     def receber(self) -> list[Evento]:
         """Entrega tudo o que espera, num lote só."""
@@ -199,47 +229,54 @@ class FilaSimulada:
         while self.esperando:
             self.entregas += 1
             publicado = self.esperando.pop(0)
-            eventos.append(Evento(publicado.id, publicado.corpo, delivery_tag=self.entregas))
-            self.sem_ack.append(eventos[-1])
-            self._registrar(publicado, f"recebe {publicado.tipo}")
+            evento = Evento(publicado.id, publicado.corpo, delivery_tag=self.entregas)
+            eventos.append(evento)
+            self.sem_ack.append(evento)
+            texto = f"recebe {evento.tipo}"
+            self.loja.dar_passo(Passo(evento.id_do_pedido, self.nome, "recebe", texto))
         self._talvez_cair("antes-de-gravar")
         return eventos
 
     def publicar(self, eventos: list[Evento]) -> None:
         """É um ponto de morte, e o RabbitMQ também pode recusar."""
         self._talvez_cair("antes-de-responder")
-        self.loja.talvez_morrer()
+        self.loja.talvez_morrer("publicar")
         if eventos and self.loja.plano.agora(Falha.PUBLICACAO_RECUSADA):
-            self.loja.registrar_falha("o RabbitMQ recusa a publicação")
+            self.loja.dar_passo(Passo("", self.nome, "problema", "o RabbitMQ recusa a publicação"))
             raise PublicacaoRecusada
         for evento in eventos:
             if evento.id in self.loja.servicos[self.nome].sem_gravar:
-                raise Defeito(
+                raise CodigoReprovado(
                     f"{self.nome.capitalize()} publicou {evento.tipo} antes do COMMIT. Se ele morre"
                     " agora, os outros contam com um trabalho que nunca foi gravado."
                 )
             self.loja.entregar(evento)
 
     def ack(self, eventos: list[Evento]) -> None:
-        """É um ponto de morte. Como no RabbitMQ, o ack do último vale para os anteriores."""
+        """É um ponto de morte. A fila esquece estes eventos, e nenhum outro."""
         self._talvez_cair("depois-de-responder")
-        self.loja.talvez_morrer()
-        ultimo = eventos[-1]
-        if ultimo.delivery_tag not in [evento.delivery_tag for evento in self.sem_ack]:
-            raise Defeito(f"A fila não esperava o ack de {ultimo.id}, e o RabbitMQ fecha o canal.")
-        self.sem_ack = [outro for outro in self.sem_ack if outro.delivery_tag > ultimo.delivery_tag]
-        self._registrar(ultimo, "ack")
-
-    def _registrar(self, evento: Evento, texto: str) -> None:
-        self.loja.registrar_passo(passo_interno(evento, self.nome, texto))
+        self.loja.talvez_morrer("dar o ack")
+        for evento in eventos:
+            outros = [outro for outro in self.sem_ack if outro.delivery_tag != evento.delivery_tag]
+            if len(outros) == len(self.sem_ack):
+                raise CodigoReprovado(f"A fila não esperava o ack de {evento.id}.")
+            self.sem_ack = outros
+            agiu = evento.id in self.loja.servicos[self.nome].tratados
+            texto = "ack" if agiu else "ack, sem agir"
+            self.loja.dar_passo(Passo(evento.id_do_pedido, self.nome, "ack", texto))
 
     def _talvez_cair(self, quando: str) -> None:
-        if self.loja.queda_por_vir == (self.nome, quando):
-            self.loja.queda_por_vir = None
+        if self.loja.quem_cai == (self.nome, quando) and not self.loja.ja_voltou:
             self.loja.fora_do_ar = self.nome
             self.loja.morrer(passo_de_queda("", self.nome, quando))
 
 
-def passo_interno(evento: Evento, servico: str, texto: str) -> Passo:
-    """Devolve o passo de algo que o serviço faz com o evento, sem falar com ninguém."""
-    return Passo(evento.id_do_pedido, servico, texto, sinal=SINAL_INTERNO)
+def passo_de_trabalho(servico: Servico, evento: Evento, resposta: Evento) -> Passo:
+    """Devolve o passo do que o serviço fez com o evento: recusou, compensou ou trabalhou."""
+    id, motivo = evento.id_do_pedido, resposta.pedido["motivo"]
+    funcao = getattr(servico.ouve[evento.tipo], "__name__", "agir")
+    if motivo and not evento.pedido["motivo"]:
+        return Passo(id, servico.nome, "recusa", f"recusa: {motivo}")
+    if motivo and servico.nome in PARTES:  # Pedidos e um orquestrador não têm o que devolver
+        return Passo(id, servico.nome, "compensacao", f"compensa: {funcao}")
+    return Passo(id, servico.nome, "trabalho", funcao)

@@ -1,69 +1,90 @@
 """Conta uma história: as raias, o que houve com os produtos, o dinheiro e o pacote, e o erro."""
 
 import textwrap
+from collections.abc import Iterable, Iterator
+from itertools import groupby
 
-from comum.raias import SINAL_COMUM, SINAL_DE_QUEDA, Passo, Raias
-from comum.terminal import LARGURA, reais
-from comum.veredito import Bancos, situacao, unidades
-from simulacao.casos import Venda
-from simulacao.historia import Historia
-from simulacao.registro import SINAL_DE_VEREDITO, SINAL_INTERNO, Registro
+from comum.pedido import PedidoNovo
+from comum.raias import Passo, Raias, Tipo
+from comum.terminal import LARGURA, legivel, reais
+from comum.veredito import unidades
+from simulacao.juiz import Historia
+from simulacao.loja import LojaSimulada
+from simulacao.narrador import Registro, Retrato, narrar, retratar
 
 MAX_PASSOS = 40  # de uma história que não termina, bastam o começo e o último passo
 
 
 def contar(historia: Historia) -> str:
     """Devolve a história inteira, em linhas de até 79 colunas."""
-    loja = historia.loja
-    raias = Raias(loja.raias)
+    registros = narrar(historia.loja, historia.plano)
+    raias = Raias(historia.loja.raias)
     linhas = [raias.cabecalho()]
-    for passo, _, estados in _essenciais(historia.narrar()):
-        travadas = [nome for nome, estado in estados.items() if estado.travas]
-        sinal = SINAL_COMUM if passo.sinal == SINAL_INTERNO else passo.sinal
-        linhas.append(raias.linha(passo._replace(numero=0, sinal=sinal), travadas))
-    frases = []
-    for id, venda in loja.caso.items():
-        fim = situacao(loja.bancos, id).replace("pendente", "pendente para sempre")
-        frases.append(f"{dizer_venda(venda)}, e {id} fica {fim}.")
-    frases += [_balanco(loja.bancos), historia.erro]
+    for passo, retrato in _sem_repetir(_que_explicam(registros, historia)):
+        travadas = [nome for nome, raia in retrato.raias.items() if raia.travas]
+        linhas += raias.linhas(passo._replace(texto=legivel(passo.texto)), travadas)
+    frases = [*dizer_o_fim(historia.loja), historia.erro]
     return "\n".join(linhas + [textwrap.fill(frase, LARGURA) for frase in frases if frase])
 
 
-def dizer_venda(venda: Venda) -> str:
+def dizer_o_fim(loja: LojaSimulada) -> list[str]:
+    """Depois de uma história, devolve uma frase para cada pedido e uma para as contas."""
+    retrato = retratar(loja)
+    frases = []
+    for id, fim in retrato.raias["pedidos"].guarda.items():
+        para_sempre = " para sempre" if fim == "pendente" and not loja.excecao else ""
+        frases.append(f"{dizer_pedido(loja.pedidos[id])}, e {id} fica {fim}{para_sempre}.")
+    return [*frases, dizer_as_contas(retrato)]
+
+
+def dizer_pedido(pedido: PedidoNovo) -> str:
     """Devolve quem pede o quê, como "Ana pede 2 livros"."""
-    itens = ", ".join(map(unidades, venda.pedido["itens"]))
-    return f"{venda.pedido['cliente'].capitalize()} pede {itens}"
+    return f"{pedido['cliente'].capitalize()} pede {', '.join(map(unidades, pedido['itens']))}"
 
 
-def _essenciais(registros: list[Registro]) -> list[Registro]:
-    """Tira o que se subentende. Dos passos internos de um serviço, só ficam os de quem falhou."""
-    falharam = {
-        registro.passo.de for registro in registros if registro.passo.sinal == SINAL_DE_QUEDA
-    }
-
-    def aparece(passo: Passo) -> bool:
-        if passo.sinal == SINAL_INTERNO:
-            return passo.de in falharam
-        return passo.sinal != SINAL_DE_VEREDITO and passo.texto not in ("preparar", "feito")
-
-    ficam = [registro for registro in registros if aparece(registro.passo)]
-    del ficam[MAX_PASSOS:-1]
-    return ficam
-
-
-def _balanco(bancos: Bancos) -> str:
+def dizer_as_contas(retrato: Retrato) -> str:
     """Diz o que saiu da prateleira, quem pagou quanto e quantos pacotes partiram."""
-    sairam = "SELECT produto, inicial - quantidade AS n FROM produtos WHERE n <> 0"
-    pagaram = "SELECT cliente, inicial - saldo AS n FROM clientes WHERE n <> 0"
     produtos = [
         unidades({"produto": produto, "quantidade": quantidade})
-        for produto, quantidade in bancos["estoque"].execute(sairam)
+        for produto, quantidade in retrato.sairam.items()
     ]
     pagamentos = [
         f"{cliente.capitalize()} pagou {reais(centavos)}"
-        for cliente, centavos in bancos["pagamentos"].execute(pagaram)
+        for cliente, centavos in retrato.pagaram.items()
     ]
-    (pacotes,) = bancos["envio"].execute("SELECT count(*) FROM envios").fetchone()
     prateleira = f"O estoque baixou {' e '.join(produtos)}" if produtos else "O estoque não mudou"
-    partiu = {0: "nenhum pacote partiu", 1: "um pacote partiu"}.get(pacotes, "os pacotes partiram")
+    poucos = {0: "nenhum pacote partiu", 1: "um pacote partiu"}
+    partiu = poucos.get(retrato.pacotes, f"{retrato.pacotes} pacotes partiram")
     return f"{prateleira}, {', '.join(pagamentos) or 'ninguém pagou'}, e {partiu}."
+
+
+def _sem_repetir(registros: Iterable[Registro]) -> list[tuple[Passo, Retrato]]:
+    """Junta os passos iguais e seguidos, como em "cobrar 2×"."""
+    essenciais = []
+    for passo, iguais in groupby(registros, key=lambda registro: registro.passo._replace(numero=0)):
+        *outros, ultimo = iguais
+        if outros:
+            passo = passo._replace(texto=f"{passo.texto} {len(outros) + 1}×")
+        essenciais.append((passo, ultimo.retrato))
+    del essenciais[MAX_PASSOS:-1]
+    return essenciais
+
+
+def _que_explicam(registros: list[Registro], historia: Historia) -> Iterator[Registro]:
+    """O trabalho e o ack de um serviço só aparecem se podem explicar o que deu errado."""
+    falharam = {r.passo.de for r in registros if r.passo.tipo in ("queda", "problema")}
+    incomuns = ("recebe-de-novo", "releitura", "recusa")
+    sairam_da_rotina = {r.passo.de for r in registros if r.passo.tipo in incomuns}
+    if historia.erro and not historia.plano.falhas:  # o erro pode ser de qualquer um
+        falharam = set(historia.loja.raias)
+    so_aparece_em: dict[Tipo, set[str]] = {
+        "pergunta": set(),
+        "feito": set(),
+        "recebe": set(),
+        "recebe-de-novo": falharam,
+        "ack": falharam,
+        "trabalho": falharam | sairam_da_rotina,
+    }
+    for registro in registros:
+        if registro.passo.de in so_aparece_em.get(registro.passo.tipo, historia.loja.raias):
+            yield registro

@@ -1,17 +1,18 @@
-"""A prova dos dois protocolos, e as mesmas histórias nas duas lojas, tudo na simulação."""
+"""A busca nos dois protocolos, e as mesmas histórias nas duas lojas, tudo na simulação."""
 
 from functools import partial
 
 import pytest
 
-from comum.opcoes import Queda
+from comum.opcoes import QuemCai
 from comum.pedido import novo_pedido
 from comum.veredito import estado_em_json, situacao
 from simulacao import loja_2pc, loja_saga
 from simulacao.busca import Plano
-from simulacao.casos import CENARIO, PERTO, SALDO_PARA_UM_SO, UM_VAI_E_OUTRO_VOLTA, Venda
+from simulacao.casos import DE_UM_PEDIDO, PERTO, SALDO_PARA_UM_SO, UM_VAI_E_OUTRO_VOLTA, Caso
 from simulacao.correcao import exigir_que_de_certo
-from simulacao.registro import SINAL_DE_VEREDITO
+from simulacao.juiz import tentar
+from simulacao.narrador import narrar
 
 DO_2PC = partial(loja_2pc.Loja2PC, loja_2pc.CODIGO_REAL)
 DA_SAGA = partial(loja_saga.LojaSaga, loja_saga.CODIGO_REAL)
@@ -19,9 +20,9 @@ nas_duas = pytest.mark.parametrize("criar_loja", [DO_2PC, DA_SAGA], ids=["2pc", 
 
 
 @nas_duas
-@pytest.mark.parametrize("cenario", CENARIO)
+@pytest.mark.parametrize("cenario", DE_UM_PEDIDO)
 def test_um_pedido_resiste_a_duas_falhas(criar_loja, cenario):
-    exigir_que_de_certo([criar_loja(CENARIO[cenario])], max_falhas=2)
+    exigir_que_de_certo([criar_loja(DE_UM_PEDIDO[cenario])], max_falhas=2)
 
 
 @nas_duas
@@ -53,34 +54,45 @@ def com_itens(**quantidades):
     ],
 )
 def test_o_mesmo_pedido_deixa_as_duas_lojas_no_mesmo_estado(pedido, fim):
-    lojas = [criar_loja([Venda(pedido, fim)]) for criar_loja in (DO_2PC, DA_SAGA)]
-    assert [loja.rodar(Plano()).erro for loja in lojas] == ["", ""]
+    lojas = [criar_loja(Caso([pedido], [fim])) for criar_loja in (DO_2PC, DA_SAGA)]
+    assert [tentar(loja, Plano()).erro for loja in lojas] == ["", ""]
     assert situacao(lojas[0].bancos, "p-1") == fim
     assert estado_em_json(lojas[0].bancos) == estado_em_json(lojas[1].bancos)
 
 
 def test_quem_caiu_depois_do_sim_nao_obedece_a_um_abortar():
-    loja = DO_2PC(CENARIO["envio-recusado"], Queda("pagamentos", "depois-de-responder"))
-    registros = loja.rodar(Plano()).narrar()
-    antes, depois = [
-        r.estados["pagamentos"].travas for r in registros if r.passo.sinal == SINAL_DE_VEREDITO
-    ]
-    assert (antes, depois) == (("carla",), ())
+    loja = DO_2PC(DE_UM_PEDIDO["envio-recusado"], QuemCai("pagamentos", "depois-de-responder"))
+    travas = [r.retrato.raias["pagamentos"].travas for r in narrar(loja) if r.desfecho]
+    assert travas == [{"p-1": ["carla"]}, {}]
 
 
-@pytest.mark.parametrize("cenario", CENARIO)
+@pytest.mark.parametrize("cenario", DE_UM_PEDIDO)
 def test_quando_pedidos_mostra_o_fim_no_2pc_ninguem_mais_tem_travas(cenario):
-    loja = DO_2PC(CENARIO[cenario])
-    for registro in loja.rodar(Plano()).narrar():
-        if registro.estados["pedidos"].guarda != "pendente":
-            assert not any(estado.travas for estado in registro.estados.values())
+    loja = DO_2PC(DE_UM_PEDIDO[cenario])
+    for registro in narrar(loja):
+        raias = registro.retrato.raias
+        if raias["pedidos"].guarda["p-1"] != "pendente":
+            assert not any(raia.travas for raia in raias.values())
 
 
 def test_uma_compensacao_nao_devolve_o_que_o_pedido_nao_tirou():
-    loja = DA_SAGA(CENARIO["envio-recusado"])
+    loja = DA_SAGA(DE_UM_PEDIDO["envio-recusado"])
     loja.rodar(Plano())
     antes = estado_em_json(loja.bancos)
     pedido = loja.servicos["pedidos"].anotada("p-1").pedido
-    loja_saga.OUVE["estoque"]["pagamento.estornado"](loja.bancos["estoque"], pedido)
-    loja_saga.OUVE["pagamentos"]["envio.recusado"](loja.bancos["pagamentos"], pedido)
+    loja.servicos["estoque"].ouve["pagamento.estornado"](loja.bancos["estoque"], pedido)
+    loja.servicos["pagamentos"].ouve["envio.recusado"](loja.bancos["pagamentos"], pedido)
     assert estado_em_json(loja.bancos) == antes
+
+
+def test_uma_recusa_e_uma_compensacao_sao_contadas_como_o_que_sao():
+    registros = narrar(DA_SAGA(DE_UM_PEDIDO["envio-recusado"]))
+    passos = [(r.passo.de, r.passo.tipo) for r in registros if not r.passo.para]
+    assert ("envio", "recusa") in passos and ("envio", "trabalho") not in passos
+    assert [de for de, tipo in passos if tipo == "compensacao"] == ["pagamentos", "estoque"]
+
+
+def test_pedidos_morto_nao_publica_nada():
+    loja = DA_SAGA(DE_UM_PEDIDO["sucesso"], pedidos_cai_apos="p-1:pedido.criado")
+    de_pedidos = [r.passo.tipo for r in narrar(loja) if r.passo.de == "pedidos"]
+    assert de_pedidos[de_pedidos.index("queda") + 1] == "reinicio"

@@ -4,14 +4,14 @@ import pytest
 
 from comum.veredito import julgar, mostrar_pedidos
 from simulacao.busca import Plano
-from simulacao.casos import CENARIO
+from simulacao.casos import DE_UM_PEDIDO
 from simulacao.loja_2pc import CODIGO_REAL, Loja2PC
 
 
 @pytest.fixture
 def bancos():
     """Os bancos depois de Ana comprar 2 livros."""
-    loja = Loja2PC(CODIGO_REAL, CENARIO["sucesso"])
+    loja = Loja2PC(CODIGO_REAL, DE_UM_PEDIDO["sucesso"])
     loja.rodar(Plano())
     return loja.bancos
 
@@ -32,6 +32,7 @@ BRUNO_PAGOU = """UPDATE cobrancas SET cliente = 'bruno';
         ("pedidos", "UPDATE pedidos SET total = 1", "dinheiro FALHA: p-1"),
         ("envio", "DELETE FROM envios", "atomicidade FALHA: p-1"),
         ("envio", "INSERT INTO envios VALUES ('p-9', '', '')", "atomicidade FALHA: p-9"),
+        ("envio", "UPDATE envios SET situacao = 'desistido'", "tem uma linha 'desistido'"),
         ("pedidos", "UPDATE pedidos SET estado = 'cancelado'", "atomicidade FALHA: p-1"),
         ("pedidos", "UPDATE pedidos SET estado = 'pendente'", "término FALHA: p-1"),
     ],
@@ -39,18 +40,17 @@ BRUNO_PAGOU = """UPDATE cobrancas SET cliente = 'bruno';
 def test_cada_erro_e_achado(bancos, banco, sql, erro):
     bancos[banco].executescript(sql)
     veredito = julgar(bancos, duvidas={}, podem_esperar=False)
-    assert not veredito.tudo_certo
-    assert erro in veredito.texto
+    assert erro in "\n".join(veredito.linhas())
 
 
-@pytest.mark.parametrize("em_duvida, tudo_certo", [("envio", True), ("estoque", False)])
-def test_uma_promessa_so_conta_como_a_parte_de_quem_a_fez(bancos, em_duvida, tudo_certo):
+@pytest.mark.parametrize("em_duvida, dito", [("envio", "até aqui"), ("estoque", "FALHA")])
+def test_uma_promessa_so_conta_como_a_parte_de_quem_a_fez(bancos, em_duvida, dito):
     bancos["envio"].execute("DELETE FROM envios")
-    assert julgar(bancos, {"p-1": [em_duvida]}, podem_esperar=True).tudo_certo is tudo_certo
+    assert dito in julgar(bancos, {"p-1": [em_duvida]}, podem_esperar=True).linhas()[0]
 
 
 def test_uma_duvida_falha_o_termino_se_ninguem_podia_esperar(bancos):
-    assert "término FALHA" in julgar(bancos, {"p-1": ["envio"]}, podem_esperar=False).texto
+    assert "término FALHA" in julgar(bancos, {"p-1": ["envio"]}, podem_esperar=False).linhas()[0]
 
 
 def test_a_tela_mostra_o_que_cada_banco_guarda(bancos, capsys):

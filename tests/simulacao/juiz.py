@@ -1,0 +1,114 @@
+"""Julga uma história que acabou de rodar, pelo que ficou nos bancos e nas filas da loja."""
+
+import json
+import traceback
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache, partial
+from itertools import permutations
+from pathlib import Path
+from typing import Literal, NamedTuple
+
+from comum.veredito import estado_em_json, julgar, situacao
+from simulacao.busca import Falha, Plano, explorar
+from simulacao.casos import Caso
+from simulacao.loja import CodigoReprovado, LojaSimulada
+from simulacao.loja_2pc import CODIGO_REAL, Loja2PC
+
+Desfecho = Literal[
+    "bem",  # todos os pedidos terminaram, e as contas fecham
+    "no-meio",  # algo ainda espera por quem caiu
+    "atrapalhou",  # as contas fecham, mas nenhuma ordem em série terminaria assim
+    "errado",
+]
+FINS_DE_INTERROMPIDO = ("sem registro", "sem decisão no log", "não responde")
+
+
+class Historia(NamedTuple):
+    """O resultado de uma loja com um plano. erro: o que deu errado, ou "" se nada deu."""
+
+    loja: LojaSimulada
+    plano: Plano
+    erro: str
+
+
+def tentar(loja: LojaSimulada, plano: Plano) -> Historia:
+    """Roda uma história e a julga. Os bancos da loja ficam como no fim dela."""
+    loja.rodar(plano)
+    return Historia(loja, plano, _explicar(loja, loja.excecao) if loja.excecao else _conferir(loja))
+
+
+def historias(
+    lojas: Iterable[LojaSimulada], max_falhas: int, tipos: Sequence[Falha] = tuple(Falha)
+) -> Iterator[Historia]:
+    """Devolve todas as histórias destas lojas, das que têm menos falhas às que têm mais."""
+    return explorar([partial(tentar, loja) for loja in lojas], max_falhas, tipos)
+
+
+def contraexemplo(lojas: Iterable[LojaSimulada], max_falhas: int) -> Historia | None:
+    """Devolve a história que dá errado com menos falhas, ou None se todas dão certo."""
+    return next((historia for historia in historias(lojas, max_falhas) if historia.erro), None)
+
+
+def desfecho(loja: LojaSimulada, podem_esperar: bool) -> Desfecho:
+    """Diz como a loja está agora. podem_esperar: se quem caiu ainda vai voltar."""
+    veredito = julgar(loja.bancos, loja.duvidas(), podem_esperar)
+    if veredito.erros:
+        return "errado"
+    if veredito.esperando:
+        return "no-meio"
+    return "bem" if terminou_como_em_serie(loja) else "atrapalhou"
+
+
+def terminou_como_em_serie(loja: LojaSimulada) -> bool:
+    """Diz se os pedidos, um depois do outro em alguma ordem, deixariam os bancos como estão.
+
+    É a serializabilidade. Ficam de fora os pedidos que uma falha interrompeu.
+    """
+    estado = json.loads(estado_em_json(loja.bancos))
+    contam = []
+    for id, novo in loja.pedidos.items():
+        if situacao(loja.bancos, id).endswith(FINS_DE_INTERROMPIDO):
+            estado["pedidos"].pop(id, None)
+        else:
+            contam.append({**novo, "id": id})
+    return any(estado == _estado_em_serie(json.dumps(ordem)) for ordem in permutations(contam))
+
+
+@cache
+def _estado_em_serie(pedidos_em_json: str) -> object:
+    loja = Loja2PC(CODIGO_REAL, Caso(json.loads(pedidos_em_json)))
+    loja.rodar(Plano())
+    return json.loads(estado_em_json(loja.bancos))
+
+
+def _conferir(loja: LojaSimulada) -> str:
+    """Além do veredito da loja, confere a durabilidade, o fim de cada pedido e as filas."""
+    for id in loja.vistos_concluidos:
+        if situacao(loja.bancos, id) != "concluido":
+            return f"O cliente viu {id} concluido, e depois isso se perdeu."
+    veredito = julgar(loja.bancos, loja.duvidas(), podem_esperar=False)
+    if veredito.erros:
+        return veredito.linhas()[0]
+    for id, fim in loja.fins_esperados().items():
+        if not situacao(loja.bancos, id).startswith(fim):
+            return f"{id} deveria ter ficado {fim}."
+    for raia in loja.raias:
+        if loja.na_fila(raia):
+            return f"{raia.capitalize()} não deu o ack, e a fila nunca esquece o evento."
+    return ""
+
+
+def _explicar(loja: LojaSimulada, excecao: BaseException) -> str:
+    """Diz o erro nas palavras do Python, com o arquivo e a linha do aluno."""
+    erro = f"{type(excecao).__name__}: {excecao}"
+    if isinstance(excecao, CodigoReprovado):
+        erro = str(excecao)
+    for nivel in reversed(traceback.extract_tb(excecao.__traceback__)):
+        if nivel.filename in loja.arquivos_do_aluno():
+            return f"{Path(nivel.filename).name}, linha {nivel.lineno}, em {nivel.name}: {erro}"
+    # A loja só confere uma resposta depois que a função termina, e aí ela já saiu da pilha.
+    funcao = getattr(loja.ultima_funcao, "__code__", None)
+    if funcao and isinstance(excecao, ValueError):
+        onde = f"{Path(funcao.co_filename).name}, linha {funcao.co_firstlineno}"
+        return f"{onde}, na resposta de {funcao.co_name}: {erro}"
+    return erro

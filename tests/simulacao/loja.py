@@ -1,0 +1,204 @@
+"""O que as duas lojas simuladas têm em comum: rodar uma história e matar um programa."""
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
+from typing import Any, NamedTuple, NoReturn
+
+from comum.pasta import Esquemas
+from comum.raias import Passo
+from comum.veredito import Duvidas
+from simulacao.banco import BancoSimulado
+from simulacao.busca import Falha, Plano
+from simulacao.casos import Caso
+
+MAX_EFEITOS = 1000  # uma história que passa disto anda em círculos
+FAZER_O_COMMIT = "fazer o COMMIT"
+
+
+class ProgramaMorto(BaseException):
+    """O `kill -9`. Não é uma Exception, para que nenhum `except Exception` a segure."""
+
+
+class CodigoReprovado(BaseException):
+    """O código fez algo que já basta para reprová-lo. O texto diz o quê."""
+
+
+class Codigo(NamedTuple):
+    """O protocolo que está à prova."""
+
+    carregar: Callable[[], Any]  # devolve as funções dele, a cada vez que um programa começa
+    arquivo: str = ""  # a história cita as linhas deste; o código da própria loja fica sem
+
+
+class Observador:
+    """Fica sabendo do que acontece numa história. Este, que é o da busca, não faz nada com isso."""
+
+    def ao_dar_um_passo(self, passo: Passo) -> None:
+        """Aconteceu algo que o desenho pode mostrar."""
+
+    def ao_agir(self, passo: Passo) -> None:
+        """Um serviço tratou um evento, e isso só vai ter efeito na próxima gravação."""
+
+    def ao_escrever(self, tabela: str) -> None:
+        """O programa vai escrever nesta tabela."""
+
+    def ao_gravar(self, em_transacao: bool) -> None:
+        """O que foi escrito está gravado, por um COMMIT ou porque não havia transação."""
+
+    def ao_morrer(self, falha: Falha, ia: str) -> None:
+        """O plano matou o programa. ia: o que ele ia fazer, como "publicar", ou "" se nada."""
+
+    def ao_parar(self) -> None:
+        """Ninguém tem mais o que fazer até quem caiu voltar."""
+
+
+class LojaSimulada(ABC):
+    """Uma loja com um caso, pronta para rodar quantas histórias a busca pedir."""
+
+    raias: list[str]
+    quem: str  # a raia do programa que está rodando
+
+    def __init__(self, codigo: Codigo, caso: Caso, esquemas: Esquemas):
+        self.codigo = codigo
+        self.caso = caso
+        self.pedidos = {novo.get("id", f"p-{n}"): novo for n, novo in enumerate(caso.pedidos, 1)}
+        self.bancos = {nome: self.criar_banco(sql) for nome, sql in esquemas.items()}
+        self.recomecar(Plano(), Observador())
+
+    def criar_banco(self, sql: str) -> BancoSimulado:
+        """Devolve um banco em que toda gravação é um ponto de morte."""
+        return BancoSimulado(sql, self._ao_escrever, self._antes_de_gravar, self.depois_de_gravar)
+
+    def recomecar(self, plano: Plano, observador: Observador) -> None:
+        """Volta ao instante antes do primeiro pedido."""
+        self.plano = plano
+        self.observador = observador
+        self.excecao: BaseException | None = None
+        self.morto = False  # se o programa que está rodando já morreu
+        self.efeitos = 0  # quantas coisas os programas já fizeram
+        self.vistos_concluidos: list[str] = []  # os ids dos pedidos que o cliente viu concluídos
+        self.ultima_funcao: Any = None  # na saga, a última função de um OUVE que foi chamada
+        for banco in self.bancos.values():
+            banco.recomecar()
+
+    def rodar(self, plano: Plano, observador: Observador | None = None) -> None:
+        """Roda uma história inteira, ou até um programa terminar com uma `excecao`."""
+        self.recomecar(plano, observador or Observador())
+        try:
+            self.trabalhar()
+        except (CodigoReprovado, Exception, SystemExit) as excecao:
+            self.excecao = excecao
+            self.enterrar()
+            self.observador.ao_dar_um_passo(Passo("", self.quem, "queda", "termina com um erro"))
+
+    # --- o que cada loja faz do seu jeito ---
+
+    @abstractmethod
+    def trabalhar(self) -> None:
+        """Roda os programas, e reinicia quem morre, até ninguém ter mais o que fazer."""
+
+    @abstractmethod
+    def bancos_do_programa(self) -> Iterable[BancoSimulado]:
+        """Devolve os bancos do programa que está rodando."""
+
+    def arquivos_do_aluno(self) -> list[str]:
+        """Devolve os arquivos em que procurar a linha de um erro."""
+        return [self.codigo.arquivo]
+
+    def fins_esperados(self) -> dict[str, str]:
+        """Devolve {id: como o pedido tem de terminar}. Uma falha pode mudar qualquer fim."""
+        return {} if self.plano.falhas else dict(zip(self.pedidos, self.caso.fins))
+
+    def duvidas(self) -> Duvidas:
+        """Devolve {id: quem tem uma promessa dele}. Só o 2PC tem promessas."""
+        return {}
+
+    def travas(self, raia: str) -> dict[str, list[str]]:
+        """Devolve {id: o que ele trava nesta raia}. Só o 2PC tem travas."""
+        return {}
+
+    def no_log(self, id: str) -> bool:
+        """Diz se o log decide este pedido. Só o 2PC tem um log."""
+        return False
+
+    def na_fila(self, raia: str) -> list[str]:
+        """Devolve os ids dos eventos que a fila desta raia guarda. Só a saga tem filas."""
+        return []
+
+    # --- o que acontece com um programa ---
+
+    def contar_efeito(self) -> None:
+        """Vem antes de tudo o que um programa faz. Um morto não faz nada, nem num `finally`."""
+        if self.morto:
+            raise ProgramaMorto
+        self.efeitos += 1
+        if self.efeitos > MAX_EFEITOS:
+            raise CodigoReprovado("A história não termina, porque os mesmos passos se repetem.")
+
+    def dar_passo(self, passo: Passo) -> None:
+        """Mostra o passo ao observador."""
+        self.contar_efeito()
+        self.observador.ao_dar_um_passo(passo)
+
+    def talvez_morrer(self, ia: str) -> None:
+        """É um ponto de morte. ia: o que o programa vai fazer se não morrer, como "publicar"."""
+        self.contar_efeito()
+        if falha := self.plano.agora(Falha.MORTE, *self._energia()):
+            self._morrer_de(falha, ia)
+
+    def talvez_faltar_energia(self) -> None:
+        """É um ponto depois do trabalho, em que só uma queda de energia ainda muda algo."""
+        self.contar_efeito()
+        if self.plano.agora(*self._energia()):
+            self._morrer_de(Falha.ENERGIA, ia="")
+
+    @contextmanager
+    def sem_falhas(self) -> Iterator[None]:
+        """Dentro do bloco, o plano não conta nenhum ponto."""
+        plano, self.plano = self.plano, Plano()
+        try:
+            yield
+        finally:
+            self.plano = plano
+
+    def morrer(self, passo: Passo) -> NoReturn:
+        """Mata o programa que está rodando, fora do plano, como fazem --falha e --cair-em."""
+        self.dar_passo(passo)
+        self.morto = True
+        raise ProgramaMorto
+
+    def enterrar(self) -> None:
+        """Depois que um programa acaba, desfaz o que ele deixou pela metade."""
+        self.morto = False
+        for banco in self.bancos_do_programa():
+            banco.desconectar()
+
+    def trazer_de_volta(self, quem: str) -> None:
+        """Dá o passo em que quem caiu volta."""
+        self.dar_passo(Passo("", quem, "reinicio", f"{quem.capitalize()} volta"))
+
+    def depois_de_gravar(self, em_transacao: bool) -> None:
+        """É chamado depois de cada COMMIT e de cada escrita sem transação."""
+        self.observador.ao_gravar(em_transacao)
+
+    def _ao_escrever(self, tabela: str) -> None:
+        self.observador.ao_escrever(tabela)
+
+    def _antes_de_gravar(self, tabela: str) -> None:
+        self.talvez_morrer(f"gravar em {tabela}" if tabela else FAZER_O_COMMIT)
+
+    def _energia(self) -> list[Falha]:
+        tem_o_que_perder = any(banco.tem_o_que_perder for banco in self.bancos_do_programa())
+        return [Falha.ENERGIA] if tem_o_que_perder else []
+
+    def _morrer_de(self, falha: Falha, ia: str) -> NoReturn:
+        self.enterrar()
+        self.observador.ao_morrer(falha, ia)
+        for nome, banco in self.bancos.items():
+            sem_energia = falha is Falha.ENERGIA and banco in self.bancos_do_programa()
+            if sem_energia and banco.tem_o_que_perder:
+                banco.cortar_energia()
+                self.dar_passo(Passo("", nome, "problema", "perde o que não forçou ao disco"))
+        self.morto = True
+        raise ProgramaMorto

@@ -1,0 +1,150 @@
+"""O que uma turma escreve em minha_saga.py: primeiro uma solução certa, depois as trocas.
+
+test_enganos.py põe uma ou duas funções de baixo no lugar das de cima e corrige o arquivo.
+"""
+
+from comum.banco import transacao
+from saga.coreografia import Evento
+
+
+def processar_lote(servico, fila):
+    eventos = fila.receber()
+    fila.publicar(gravar(servico, eventos))
+    fila.ack(eventos)
+
+
+def gravar(servico, eventos):
+    with transacao(servico.banco):
+        return [agir_uma_vez(servico, evento) for evento in eventos]
+
+
+def agir_uma_vez(servico, evento):
+    resposta = servico.anotada(evento.id)
+    if not resposta:
+        resposta = servico.agir(evento)
+        servico.anotar(evento.id, resposta)
+    return resposta
+
+
+# --- os enganos ---
+
+
+def ack_primeiro(servico, fila):
+    eventos = fila.receber()
+    fila.ack(eventos)
+    fila.publicar(gravar(servico, eventos))
+
+
+def ack_num_finally(servico, fila):
+    eventos = fila.receber()
+    try:
+        fila.publicar(gravar(servico, eventos))
+    finally:
+        fila.ack(eventos)
+
+
+def ack_so_do_ultimo(servico, fila):
+    eventos = fila.receber()
+    fila.publicar(gravar(servico, eventos))
+    fila.ack(eventos[-1:])
+
+
+def so_o_primeiro_do_lote(servico, fila):
+    eventos = fila.receber()
+    fila.publicar(gravar(servico, eventos[:1]))
+    fila.ack(eventos)
+
+
+def publicar_dentro_da_transacao(servico, fila):
+    eventos = fila.receber()
+    with transacao(servico.banco):
+        fila.publicar([agir_uma_vez(servico, evento) for evento in eventos])
+    fila.ack(eventos)
+
+
+def calar_na_repeticao(servico, fila):
+    eventos = fila.receber()
+    novos = [evento for evento in eventos if not servico.anotada(evento.id)]
+    fila.publicar(gravar(servico, novos))
+    fila.ack(eventos)
+
+
+def anotar_pelo_id_do_pedido(servico, eventos):
+    respostas = []
+    with transacao(servico.banco):
+        for evento in eventos:
+            chave = f"visto {evento.pedido['id']}"
+            if not servico.anotada(chave):
+                respostas.append(servico.agir(evento))
+                servico.anotar(chave, respostas[-1])
+    return respostas
+
+
+def gravar_sem_transacao(servico, eventos):
+    return [agir_uma_vez(servico, evento) for evento in eventos]
+
+
+def gravar_sem_esperar_pelo_disco(servico, eventos):
+    with transacao(servico.banco, forcada=False):
+        return [agir_uma_vez(servico, evento) for evento in eventos]
+
+
+def anotar_em_outra_transacao(servico, eventos):
+    for evento in eventos:
+        if not servico.anotada(evento.id):
+            with transacao(servico.banco):
+                resposta = servico.agir(evento)
+            with transacao(servico.banco):
+                servico.anotar(evento.id, resposta)
+    return [servico.anotada(evento.id) for evento in eventos]
+
+
+anotadas = {}
+
+
+def anotar_na_memoria(servico, evento):
+    if evento.id not in anotadas:
+        anotadas[evento.id] = servico.agir(evento)
+    return anotadas[evento.id]
+
+
+def errar_um_nome(servico, evento):
+    return servico.anotadas[evento.id]
+
+
+def esbarrar_num_check(servico, evento):
+    servico.banco.execute("UPDATE produtos SET quantidade = -1")
+
+
+# --- o que os livros fazem de outro jeito ---
+
+
+def um_evento_de_cada_vez(servico, fila):
+    for evento in fila.receber():
+        fila.publicar(gravar(servico, [evento]))
+        fila.ack([evento])
+
+
+def usar_uma_inbox_propria(servico, evento):
+    banco = servico.banco
+    banco.execute("CREATE TABLE IF NOT EXISTS inbox (causa, id, corpo)")
+    linha = banco.execute("SELECT id, corpo FROM inbox WHERE causa = ?", [evento.id]).fetchone()
+    if linha:
+        return Evento(*linha)
+    resposta = servico.agir(evento)
+    banco.execute("INSERT INTO inbox VALUES (?, ?, ?)", [evento.id, resposta.id, resposta.corpo])
+    return resposta
+
+
+def usar_uma_outbox_propria(servico, fila):
+    banco = servico.banco
+    banco.executescript("CREATE TABLE IF NOT EXISTS outbox (id, corpo);")
+    eventos = fila.receber()
+    with transacao(banco):
+        for evento in eventos:
+            resposta = agir_uma_vez(servico, evento)
+            banco.execute("INSERT INTO outbox VALUES (?, ?)", (resposta.id, resposta.corpo))
+    with transacao(banco):
+        fila.publicar([Evento(*linha) for linha in banco.execute("SELECT * FROM outbox")])
+        banco.execute("DELETE FROM outbox")
+    fila.ack(eventos)

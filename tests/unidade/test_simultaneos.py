@@ -1,0 +1,81 @@
+"""Dois pedidos ao mesmo tempo, na simulação: o que as travas garantem, e o que a saga não tem."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from app import participantes_de
+from comum.veredito import situacao
+from duas_fases import coordenador
+from duas_fases.travas import Travas
+from pedidos import criar
+from simulacao import loja_saga
+from simulacao.busca import Falha, Plano
+from simulacao.casos import DISPUTA, SALDO_PARA_UM_SO, TRINTA_CANECAS_CADA, UM_VAI_E_OUTRO_VOLTA
+from simulacao.juiz import historias, tentar, terminou_como_em_serie
+from simulacao.loja import Codigo
+from simulacao.loja_2pc import CODIGO_REAL, Loja2PC
+from simulacao.relato import contar
+
+JUNTOS = [
+    DISPUTA,
+    TRINTA_CANECAS_CADA,
+    SALDO_PARA_UM_SO._replace(simultaneos=2),
+    UM_VAI_E_OUTRO_VOLTA._replace(simultaneos=2),
+]
+
+
+def fins(loja):
+    return [situacao(loja.bancos, id) for id in loja.pedidos]
+
+
+@pytest.mark.parametrize("falhas", [1, pytest.param(2, marks=pytest.mark.longo)])
+def test_o_2pc_sempre_termina_como_alguma_ordem_em_serie(falhas):
+    lojas = [Loja2PC(CODIGO_REAL, caso) for caso in JUNTOS]
+    for historia in historias(lojas, falhas, [Falha.ATRASO, Falha.MORTE, Falha.ENERGIA]):
+        assert not historia.erro and terminou_como_em_serie(historia.loja), contar(historia)
+
+
+def test_a_busca_troca_a_vez_dos_pedidos():
+    todas = historias([Loja2PC(CODIGO_REAL, TRINTA_CANECAS_CADA)], 1, [Falha.ATRASO])
+    assert {fins(historia.loja).index("concluido") for historia in todas} == {0, 1}
+
+
+def test_sem_as_travas_as_mesmas_canecas_sao_prometidas_duas_vezes(monkeypatch):
+    monkeypatch.setattr(Travas, "pegar", lambda *_: None)
+    historia = tentar(Loja2PC(CODIGO_REAL, TRINTA_CANECAS_CADA), Plano())
+    assert historia.loja.log == ["p-1 CONFIRMAR", "p-2 CONFIRMAR"]
+    assert "CHECK constraint failed" in historia.erro
+
+
+def test_sem_as_travas_a_disputa_termina_igual(monkeypatch):
+    """Os nossos participantes só agem na fase 2, então Carla não chega a tirar nada de Ana."""
+    monkeypatch.setattr(Travas, "pegar", lambda *_: None)
+    assert fins(tentar(Loja2PC(CODIGO_REAL, DISPUTA), Plano()).loja)[1] == "concluido"
+
+
+def test_em_ordens_opostas_ha_deadlock_e_a_espera_mais_antiga_leva_um_nao():
+    def conduzir(pedido, participantes, log):
+        pedidos, estoque, pagamentos, envio = participantes
+        if pedido["id"] == "p-2":
+            participantes = [pedidos, pagamentos, estoque, envio]
+        coordenador.conduzir(pedido, participantes, log)
+
+    codigo = Codigo(lambda: SimpleNamespace(conduzir=conduzir, recuperar=coordenador.recuperar))
+    caso = SALDO_PARA_UM_SO._replace(simultaneos=2, fins=[])
+    historia = tentar(Loja2PC(codigo, caso), Plano())
+    assert historia.erro == ""
+    assert fins(historia.loja) == ["cancelado: bruno travado por p-2, em dúvida", "concluido"]
+
+
+def test_na_saga_a_disputa_termina_como_nenhuma_ordem_em_serie():
+    historia = tentar(loja_saga.LojaSaga(loja_saga.CODIGO_REAL, DISPUTA), Plano())
+    assert historia.erro == "" and not terminou_como_em_serie(historia.loja)
+
+
+def test_um_preparar_repetido_tem_o_mesmo_sim():
+    _, estoque, _, _ = participantes_de(Loja2PC(CODIGO_REAL, DISPUTA).bancos)
+    pedido = criar("p-1", DISPUTA.pedidos[0])
+    estoque.preparar(pedido)
+    estoque.preparar(pedido)
+    assert estoque.promessas() == {"p-1": pedido}
