@@ -1,11 +1,11 @@
 """Os mesmos pedidos e a mesma falha, nos dois programas de verdade e na página."""
 
-import json
 import re
 
 import pytest
 
-from gerar import PAGINA
+from comum.opcoes import QuemCai
+from lados import na_saga, no_2pc, visiveis
 from programas import LANCADOR, MONOLITO
 
 pytestmark = pytest.mark.usefixtures("rabbitmq")
@@ -24,29 +24,47 @@ def test_os_quatro_cenarios_dao_os_mesmos_bytes(maquina):
 
 
 @pytest.mark.parametrize(
-    "comando, loja", [(MONOLITO, "monolito"), (f"{LANCADOR} --ate-concluir", "microsservicos")]
+    "comando, loja",
+    [
+        (f"{MONOLITO} --simultaneos 50", "monolito"),
+        (f"{LANCADOR} --ate-concluir", "microsservicos"),
+    ],
 )
 def test_mil_pedidos_para_cem_livros_vendem_cem(maquina, comando, loja):
     maquina.rodar(f"{comando} --quantidade 1 --pedidos 1000")
     assert maquina.vendas(loja) == (100, 500000, 100)
+    assert set(maquina.fins(loja).values()) == {"concluido", "estoque insuficiente"}
+
+
+def fins_da_pagina(lado):
+    guarda = visiveis(lado)[-1].retrato.raias["pedidos"].guarda
+    return {id: fim.removeprefix("cancelado: ") for id, fim in guarda.items()}
+
+
+def test_a_disputa_vende_a_ana_no_2pc_e_a_ninguem_na_saga(maquina):
+    maquina.rodar(f"{MONOLITO} --cenario disputa")
+    lancador = maquina.iniciar(f"{LANCADOR} --sem-pedido")
+    lancador.esperar_linha("ouvindo a fila", vezes=4)
+    lancador.digitar("disputa", ate="pedido.criado")
+    maquina.esperar_fim()
+    no_monolito = {"p-1": "saldo insuficiente", "p-2": "concluido"}
+    nos_servicos = {"p-1": "saldo insuficiente", "p-2": "estoque insuficiente"}
+    assert maquina.fins("monolito") == fins_da_pagina(no_2pc("disputa")) == no_monolito
+    assert maquina.fins() == fins_da_pagina(na_saga("disputa")) == nos_servicos
 
 
 def vereditos_da_tela(tela):
-    """Devolve, para cada veredito, como está p-1, se Ana pagou e o que o veredito diz."""
+    """Devolve, para cada veredito, como está p-1, se Ana pagou e se algo ainda espera."""
     achados = re.findall(r"^(p-1 [a-z].*)\n.*Pagamentos: (.*?);.*\n(Veredito.*)", tela, re.M)
-    return [(pedido, pagou != "nada", veredito) for pedido, pagou, veredito in achados]
+    return [(pedido, pagou != "nada", "espera" in veredito) for pedido, pagou, veredito in achados]
 
 
-def vereditos_da_pagina(quando, lado):
-    """Devolve o mesmo, do arquivo lado-a-lado.html. lado: 0 é o 2PC, e 1 é a saga."""
-    dados = json.loads(re.search('/json">(.*?)</script>', PAGINA.read_text("utf-8"), re.S)[1])
-    pecas, coluna = dados["pecas"], dados["raias"][lado].index("pagamentos")
-    escolha = {"cenario": "sucesso", "falha": f"pagamentos:{quando}"}
-    (historia,) = [outra for outra in dados["historias"] if escolha.items() <= outra.items()]
+def vereditos_da_pagina(criar_lado, quando):
+    """Devolve o mesmo, da história que a página conta."""
     return [
-        (passo["nota"], pecas[passo["estado"]][coluna]["guarda"] != "nada", passo["texto"])
-        for passo in (pecas[numero] for numero in pecas[historia["lados"][lado]]["passos"])
-        if passo["tipo"] == "veredito"
+        (f"p-1 {retrato.raias['pedidos'].guarda['p-1']}", bool(retrato.pagaram), como == "no-meio")
+        for _, _, retrato, como, _ in visiveis(criar_lado("sucesso", QuemCai("pagamentos", quando)))
+        if como
     ]
 
 
@@ -65,10 +83,10 @@ def test_pagamentos_cai_no_2pc(maquina, quando, fim, travado, paga_na_volta):
     tela = maquina.rodar(f"{MONOLITO} --falha pagamentos:{quando}")
     assert ("Pagamentos está em dúvida" in tela) == travado
     (na_queda,) = vereditos_da_tela(tela)
-    veredito = maquina.rodar(f"{MONOLITO} --recuperar").splitlines()[-1]
-    assert na_queda[:2] == (fim, False)
+    assert "tudo certo" in maquina.rodar(f"{MONOLITO} --recuperar")
+    assert na_queda == (fim, False, travado)
     assert maquina.vendas("monolito")[1] == (10000 if paga_na_volta else 0)
-    assert vereditos_da_pagina(quando, lado=0) == [na_queda, (fim, paga_na_volta, veredito)]
+    assert vereditos_da_pagina(no_2pc, quando) == [na_queda, (fim, paga_na_volta, False)]
 
 
 @pytest.mark.parametrize(
@@ -90,4 +108,4 @@ def test_pagamentos_cai_na_saga(maquina, quando, estado, pagou):
     na_queda, na_volta = vereditos_da_tela("\n".join(lancador.linhas_com("^p-1 [a-z]|^   |^Vered")))
     assert (na_queda[:2], na_volta[:2]) == ((estado, pagou), ("p-1 concluido", True))
     assert maquina.vendas() == (2, 10000, 1)
-    assert vereditos_da_pagina(quando, lado=1) == [na_queda, na_volta]
+    assert vereditos_da_pagina(na_saga, quando) == [na_queda, na_volta]

@@ -1,204 +1,186 @@
-"""Refaz lado-a-lado.html: põe em modelo.html as histórias que a simulação conta das duas lojas.
+"""Refaz lado-a-lado.html: junta modelo.html, estilo.css, script.js, os capítulos e as histórias."""
 
-Nada é narrado à mão. Cada passo, cada banco e cada linha de código vêm de uma execução.
-"""
-
-import ast
+import html
 import json
+import re
 import sys
-import textwrap
 from collections.abc import Iterator
-from functools import cache
 from itertools import zip_longest
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
-sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
-sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "monolito"))
-sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "microsservicos"))
+sys.path.insert(1, str(Path(__file__).resolve().parents[1] / "aula"))
 
-from simulacao.historia import LojaSimulada
-from simulacao.registro import SINAL_DE_REINICIO, SINAL_DE_VEREDITO, EstadoDaRaia, Linha, Registro
-
-from comum.opcoes import MOMENTOS, Queda
-from comum.pasta import RAIZ
-from comum.raias import SINAL_DE_QUEDA, TRACO_DE_VOLTA
-from duas_fases.diagrama import COORDENADOR
-from simulacao import loja_2pc, loja_saga
-from simulacao.busca import Plano
-from simulacao.casos import CENARIO
-from simulacao.loja_2pc import Loja2PC
+import caminhos  # noqa: F401
+import capitulos
+from capitulos import Capitulo
+from escolhas import escolhas
+from lados import CENARIOS, Desenhista, Json, Lado, trecho, visiveis
 from simulacao.loja_saga import LojaSaga
-from simulacao.relato import dizer_venda
+from simulacao.narrador import Registro
+from simulacao.relato import dizer_pedido
 
-PAGINA = Path(__file__).with_name("lado-a-lado.html")
-MODELO = Path(__file__).with_name("modelo.html")
-TIPOS = {
-    SINAL_DE_QUEDA: "queda",
-    SINAL_DE_REINICIO: "reinicio",
-    SINAL_DE_VEREDITO: "veredito",
-    TRACO_DE_VOLTA: "volta",
-}  # sinal: classe
-VIZINHAS = 2  # quantas linhas de código aparecem antes e depois da que deu o passo
-
-Json = dict[str, Any]
+AQUI = Path(__file__).resolve().parent
+PAGINA = AQUI / "lado-a-lado.html"
+A_VISTA = 8  # os passos que sempre cabem num diagrama; uma tecla nunca traz mais do que isso
 
 
-class Escolha(NamedTuple):
-    """Uma falha que o leitor pode escolher: a de --falha, a de --cair-em, ou nenhuma."""
+class SemRepeticao:
+    """Passos, cartões e trechos de código se repetem muito. Cada um entra na página uma vez só."""
 
-    id: str  # como aparece no endereço da página
-    texto: str
-    queda: Queda | None = None
-    cair_em: int | None = None
+    def __init__(self) -> None:
+        self.numeros: dict[str, int] = {}  # {um valor, em JSON: a posição dele na lista}
+
+    def guardar(self, valor: object) -> int:
+        """Devolve o número que fica no lugar do valor."""
+        return self.numeros.setdefault(compactar(valor), len(self.numeros))
 
 
 def gerar() -> str:
-    """Devolve o texto da página."""
-    pecas = Pecas()
-    historias = [
-        contar(cenario, escolha, pecas) for cenario in CENARIO for escolha in escolhas(cenario)
-    ]
+    """Devolve o texto da página. Levanta ValueError se uma legenda não combina com a história."""
+    valores = SemRepeticao()
     dados: dict[str, list[Any]] = {
-        "cenarios": [[nome, f"{dizer_venda(caso[0])} ({nome})"] for nome, caso in CENARIO.items()],
-        "raias": [Loja2PC.raias, LojaSaga.raias],
-        "historias": historias,
-        "pecas": [json.loads(peca) for peca in pecas.numeros],
+        "capitulos": [montar_capitulo(capitulo, valores) for capitulo in capitulos.CAPITULOS],
+        "cenarios": [montar_cenario(nome, valores) for nome in CENARIOS],
     }
-    listas = [
+    dados["valores"] = [json.loads(valor) for valor in valores.numeros]
+    listas = [  # um item em cada linha, para o `git diff`
         f'"{nome}":[\n' + ",\n".join(map(compactar, lista)) + "]" for nome, lista in dados.items()
     ]
-    texto = "{" + ",\n".join(listas) + "}"  # um item em cada linha, para o `git diff`
-    return MODELO.read_text("utf-8").replace("{{dados}}", texto.replace("<", "\\u003c"))
+    partes = {
+        "estilo": (AQUI / "estilo.css").read_text("utf-8"),
+        "script": (AQUI / "script.js").read_text("utf-8"),
+        "dados": ("{" + ",\n".join(listas) + "}").replace("<", "\\u003c"),
+        **prosa_sem_historia(),
+    }
+    modelo = (AQUI / "modelo.html").read_text("utf-8")
+    pagina = re.sub(r"\{\{(\w+)\}\}", lambda lacuna: partes[lacuna[1]], modelo)
+    return pagina.replace("R$ ", "R$\u00a0")  # um espaço em que a linha não quebra
 
 
-def escolhas(cenario: str) -> Iterator[Escolha]:
-    """Devolve as falhas de um cenário: nenhuma, cada um em cada momento, e o coordenador."""
-    yield Escolha("nenhuma", "ninguém cai")
-    podem_cair = dict.fromkeys(LojaSaga.raias[1:] + Loja2PC.raias[2:])  # a porta da loja não cai
-    for quem in podem_cair:
-        for quando in MOMENTOS:
-            texto = f"{quem.capitalize()} cai {quando.replace('-', ' ')}"
-            yield Escolha(f"{quem}:{quando}", texto, queda=Queda(quem, quando))
-    sem_falhas = Loja2PC(loja_2pc.CODIGO_REAL, CENARIO[cenario]).rodar(Plano())
-    for passo, *_ in sem_falhas.narrar():
-        if passo.numero:
-            texto = f"o coordenador morre depois do passo {passo.numero} ({passo.texto})"
-            yield Escolha(f"{COORDENADOR}:{passo.numero}", texto, cair_em=passo.numero)
-
-
-def contar(cenario: str, escolha: Escolha, pecas: "Pecas") -> Json:
-    """Devolve a mesma história nas duas lojas, com os comandos que a repetem de verdade."""
-    caso, queda = CENARIO[cenario], escolha.queda
-    lados, vereditos = [], []
-    for loja, programa in [
-        (Loja2PC(loja_2pc.CODIGO_REAL, caso, queda, escolha.cair_em), "monolito/app.py"),
-        (LojaSaga(loja_saga.CODIGO_REAL, caso, queda), "orquestracao.py"),
-    ]:
-        no_comeco = pecas.guardar(em_cartoes(loja.estados(), caido=""))
-        registros = loja.rodar(Plano()).narrar()
-        lado = {"comeco": no_comeco, "passos": list(passos(registros, pecas))}
-        lado |= comandos(loja, f"python {programa}", cenario, escolha, registros)
-        lados.append(pecas.guardar(lado))
-        vereditos.append(
-            [n for n, r in enumerate(registros, 1) if r.passo.sinal == SINAL_DE_VEREDITO]
-        )
+def prosa_sem_historia() -> dict[str, str]:
+    """Devolve o HTML de cada lacuna do começo e do resumo."""
+    setores = [f"<li><b>{nome}</b> {em_linha(faz)}</li>" for nome, faz in capitulos.SETORES.items()]
+    cabecalho, *linhas = [list(map(em_linha, linha)) for linha in capitulos.COMPARACAO]
+    tabela = ["<tr><td>{}</td><th>{}</th><th>{}</th></tr>".format(*cabecalho)]
+    tabela += ["<tr><th>{}</th><td>{}</td><td>{}</td></tr>".format(*linha) for linha in linhas]
     return {
-        "cenario": cenario,
-        "falha": escolha.id,
-        "texto": escolha.texto,
-        "lados": lados,
-        "quadros": sincronizar(vereditos),
+        "titulo": em_linha(capitulos.TITULO),
+        "abertura": em_paragrafos(capitulos.ABERTURA),
+        "setores": "\n".join(setores),
+        "convite": em_paragrafos(capitulos.CONVITE),
+        "titulo_do_resumo": em_linha(capitulos.TITULO_DO_RESUMO),
+        "comparacao": "\n".join(tabela),
+        "conselho": em_paragrafos(capitulos.CONSELHO),
+        "explore": em_linha(capitulos.EXPLORE),
     }
 
 
-def passos(registros: list[Registro], pecas: "Pecas") -> Iterator[int]:
-    """Devolve o número da peça de cada passo."""
-    caido = ""
-    for passo, linha, estados in registros:
-        caido = {SINAL_DE_QUEDA: passo.de, SINAL_DE_REINICIO: ""}.get(passo.sinal, caido)
-        yield pecas.guardar(
+def montar_capitulo(capitulo: Capitulo, valores: SemRepeticao) -> Json:
+    """Devolve um capítulo, com as duas histórias e uma parada em cada legenda."""
+    historias = [visiveis(lado, capitulo.com_rotina) for lado in capitulo.lados]
+    return {
+        "id": capitulo.id,
+        "aba": capitulo.aba,
+        "titulo": capitulo.titulo,
+        "introducao": em_paragrafos(capitulo.introducao),
+        "pergunta": capitulo.pergunta,
+        "opcoes": capitulo.opcoes,
+        "certa": capitulo.opcoes.index(capitulo.certa),
+        "resposta": em_linha(capitulo.resposta),
+        "lados": [montar_lado(*par, valores) for par in zip(capitulo.lados, historias)],
+        "paradas": list(paradas_nas_legendas(capitulo, historias)),
+        "legendas": [em_linha(legenda.texto) for legenda in capitulo.legendas],
+    }
+
+
+def paradas_nas_legendas(
+    capitulo: Capitulo, historias: list[list[Registro]]
+) -> Iterator[list[int]]:
+    """Devolve, para cada legenda, quantos passos cada lado já mostra."""
+    parada = [0, 0]
+    for lados, quem, o_que, _ in capitulo.legendas:
+        onde = f"capitulos.py, em {capitulo.id}, na legenda de {quem}, {o_que!r}"
+        for lado in lados:
+            for registro in historias[lado][parada[lado] :][:A_VISTA]:
+                parada[lado] += 1
+                if registro.passo.de == quem and registro.passo.texto.startswith(o_que):
+                    break
+                if registro.desfecho:
+                    raise ValueError(f"{onde}: antes desse passo há um veredito sem legenda")
+            else:
+                raise ValueError(f"{onde}: esse passo não está entre os {A_VISTA} seguintes")
+        yield list(parada)
+    if parada != [len(historia) for historia in historias]:
+        raise ValueError(f"capitulos.py, em {capitulo.id}: falta a legenda do último passo")
+
+
+def montar_cenario(nome: str, valores: SemRepeticao) -> Json:
+    """Devolve um pedido da escolha livre, com uma história para cada falha."""
+    falhas = []
+    for escolha in escolhas(nome):
+        historias = [visiveis(lado) for lado in escolha.lados]
+        falhas.append(
             {
-                "numero": passo.numero,
-                "de": passo.de,
-                "para": passo.para,
-                "texto": passo.texto,
-                "nota": passo.nota,
-                "tipo": TIPOS.get(passo.sinal, "comum"),
-                "estado": pecas.guardar(em_cartoes(estados, caido)),
-                "codigo": pecas.guardar(trecho(linha) if linha else None),
+                "id": escolha.id,
+                "texto": escolha.texto,
+                "lados": [montar_lado(*par, valores) for par in zip(escolha.lados, historias)],
+                "paradas": list(paradas_nos_vereditos(historias)),
             }
         )
+    quem_pede = ", e ".join(map(dizer_pedido, CENARIOS[nome].pedidos))
+    return {"id": nome, "texto": f"{quem_pede} ({nome})", "falhas": falhas}
 
 
-def em_cartoes(estados: dict[str, EstadoDaRaia], caido: str) -> list[Json]:
-    """Devolve o estado de cada raia, e se ela está fora do ar. O que está vazio fica de fora."""
-    cartoes = [estado._asdict() | {"caiu": raia == caido} for raia, estado in estados.items()]
-    return [{campo: valor for campo, valor in cartao.items() if valor} for cartao in cartoes]
-
-
-def comandos(
-    loja: LojaSimulada, programa: str, cenario: str, escolha: Escolha, registros: list[Registro]
-) -> Json:
-    """Devolve o comando que faz o mesmo de verdade, e o que digitar depois, se alguém caiu."""
-    quem = escolha.id.partition(":")[0]
-    comando = f"{programa} --cenario {cenario}"
-    if not escolha.queda and not escolha.cair_em:
-        return {"comando": comando, "depois": ""}
-    if quem not in loja.raias:
-        return {"comando": comando, "depois": f"Esta loja não tem {quem}, então ninguém cai."}
-    comando += f" --cair-em {escolha.cair_em}" if escolha.cair_em else f" --falha {escolha.id}"
-    if not any(registro.passo.sinal == SINAL_DE_QUEDA for registro in registros):
-        depois = f"O pedido não chega a {quem.capitalize()}, então ninguém cai."
-    elif isinstance(loja, Loja2PC):
-        depois = f"Para voltar: {programa} --recuperar"
-    else:
-        depois = f"Para voltar, digite {quem}"
-    return {"comando": comando, "depois": depois}
-
-
-def sincronizar(vereditos: list[list[int]]) -> list[list[int]]:
-    """Devolve quantos passos cada lado mostra a cada tecla. Quem chega antes espera no veredito.
-
-    vereditos: para cada lado, os números dos passos que são vereditos. O último passo é um deles.
-    """
-    quadros = [[0 for _ in vereditos]]
+def paradas_nos_vereditos(historias: list[list[Registro]]) -> Iterator[list[int]]:
+    """Os dois lados andam juntos, e quem chega antes a um veredito espera pelo outro."""
+    vereditos = [[n for n, r in enumerate(historia, 1) if r.desfecho] for historia in historias]
+    parada = [0, 0]
     for proximos in zip_longest(*vereditos):
-        metas = [meta or atual for meta, atual in zip(proximos, quadros[-1])]
-        while True:
-            quadro = [n + 1 if n + 1 < meta else n for n, meta in zip(quadros[-1], metas)]
-            if quadro == quadros[-1]:
-                break
-            quadros.append(quadro)
-        quadros.append(metas)
-    return quadros
+        metas = [meta or passos for meta, passos in zip(proximos, parada)]
+        while parada != metas:
+            parada = [min(passos + A_VISTA, meta) for passos, meta in zip(parada, metas)]
+            yield parada
 
 
-@cache
-def trecho(linha: Linha) -> Json:
-    """Devolve a linha de código, com as vizinhas, o arquivo e o nome da função."""
-    arquivo = Path(linha.arquivo).resolve()
-    fonte = arquivo.read_text("utf-8")
-    funcoes = [no for no in ast.walk(ast.parse(fonte)) if isinstance(no, ast.FunctionDef)]
-    funcao = max((no for no in funcoes if no.lineno <= linha.numero), key=lambda no: no.lineno)
-    primeira = linha.numero - VIZINHAS
-    linhas = fonte.splitlines()[primeira - 1 : linha.numero + VIZINHAS]
+def montar_lado(lado: Lado, registros: list[Registro], valores: SemRepeticao) -> Json:
+    """Devolve um lado. Cada passo é [o desenho, o número, os cartões, o código, o veredito]."""
+    desenhista = Desenhista(lado.loja, registros)
+
+    def guardar_cartoes() -> int:
+        return valores.guardar([valores.guardar(cartao) for cartao in desenhista.cartoes()])
+
+    comeco = guardar_cartoes()
+    passos = [
+        [
+            valores.guardar(desenhista.passo(registro)),
+            registro.passo.numero,
+            guardar_cartoes(),
+            valores.guardar(registro.linha and trecho(registro.linha)),
+            valores.guardar(registro.desfecho and desenhista.veredito(registro.desfecho)),
+        ]
+        for registro in registros
+    ]
     return {
-        "onde": f"{arquivo.relative_to(RAIZ).as_posix()}, em {funcao.name}",
-        "atual": linha.numero,
-        "linhas": list(enumerate(textwrap.dedent("\n".join(linhas)).split("\n"), primeira)),
+        "titulo": lado.titulo,
+        "raias": valores.guardar([raia.capitalize() for raia in lado.loja.raias]),
+        "comFilas": isinstance(lado.loja, LojaSaga),
+        "clientes": list(desenhista.clientes.values()),
+        "comandos": valores.guardar(lado.comandos),
+        "comeco": comeco,
+        "passos": passos,
     }
 
 
-class Pecas:
-    """Lados, passos, estados e trechos se repetem muito. Cada um entra na página uma vez só."""
+def em_linha(texto: str) -> str:
+    """Devolve o HTML de um parágrafo de capitulos.py, sem o <p>."""
+    seguro = html.escape(" ".join(texto.split()))
+    return re.sub(r"\*\*(.+?)\*\*", r"<b>\1</b>", seguro)
 
-    def __init__(self) -> None:
-        self.numeros: dict[str, int] = {}  # {a peça, em JSON: a posição dela na lista}
 
-    def guardar(self, peca: object) -> int:
-        """Devolve o número da peça."""
-        return self.numeros.setdefault(compactar(peca), len(self.numeros))
+def em_paragrafos(texto: str) -> str:
+    """Devolve o HTML de um texto de capitulos.py."""
+    return "\n".join(f"<p>{em_linha(paragrafo)}</p>" for paragrafo in re.split(r"\n\s*\n", texto))
 
 
 def compactar(valor: object) -> str:

@@ -1,23 +1,108 @@
-"""Abre uma página no Chromium, sem janela. Como programa, refaz a imagem que abre o README."""
+"""Comanda um Chromium sem janela. Como programa, refaz a imagem que abre o README.
 
-import subprocess
-import tempfile
+A conversa é a do Chrome DevTools Protocol: mensagens em JSON, cada uma terminada por um byte zero.
+"""
+
+import base64
+import json
+import os
+from collections.abc import Iterator
+from contextlib import contextmanager
+from itertools import count
 from pathlib import Path
+from subprocess import DEVNULL, PIPE, Popen
+from tempfile import TemporaryDirectory
+from typing import Any
 
 AQUI = Path(__file__).resolve().parent
-DA_IMAGEM = "#cenario=sucesso&falha=pagamentos:antes-de-responder&passo=11"
+DA_IMAGEM = "#capitulo=disputa&passo=999"
+CODIGOS = {" ": 32, "PageUp": 33, "PageDown": 34, "ArrowLeft": 37, "ArrowRight": 39}
+SHIFT = 8
 
 
-def chromium(endereco: str, *opcoes: str) -> str:
-    """Roda o Chromium do PATH e devolve o que ele escreve. opcoes: como --dump-dom."""
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as perfil:
-        comando = ["chromium", "--headless", "--disable-gpu", "--disable-background-networking"]
-        comando += ["--no-sandbox", f"--user-data-dir={perfil}"]  # o root não tem sandbox
-        return subprocess.check_output(
-            [*comando, *opcoes, endereco], encoding="utf-8", stderr=subprocess.DEVNULL, timeout=120
-        )
+class Navegador:
+    """Uma aba do Chromium. erros: as exceções que o JavaScript da página deixou escapar."""
+
+    def __init__(self, processo: Popen[bytes]):
+        self.processo = processo
+        self.numeros = count(1)
+        self.recebido = b""
+        self.erros: list[Any] = []
+        self.sessao: dict[str, str] = {}
+        aba = self.pedir("Target.createTarget", url="about:blank")
+        self.sessao = self.pedir("Target.attachToTarget", **aba, flatten=True)
+        self.pedir("Runtime.enable")
+        self.pedir("Page.enable")
+
+    def abrir(self, endereco: str, largura: int = 1366, altura: int = 768) -> None:
+        """Carrega uma página, numa janela deste tamanho em pixels, e espera os scripts dela."""
+        medidas = {"width": largura, "height": altura, "deviceScaleFactor": 1, "mobile": False}
+        self.pedir("Emulation.setDeviceMetricsOverride", **medidas)
+        for destino in ("about:blank", endereco):  # senão, trocar só o fragmento não recarregaria
+            self._enviar("Page.navigate", url=destino)
+            while self._receber().get("method") != "Page.loadEventFired":
+                pass
+
+    def teclar(self, tecla: str, com_shift: bool = False) -> None:
+        """Aperta e solta uma tecla, como "ArrowRight" ou "2"."""
+        codigo = CODIGOS.get(tecla) or ord(tecla)
+        campos = {"key": tecla, "windowsVirtualKeyCode": codigo, "modifiers": SHIFT * com_shift}
+        for tipo in ("keyDown", "keyUp"):
+            self.pedir("Input.dispatchKeyEvent", type=tipo, **campos)
+
+    def avaliar(self, expressao: str) -> Any:
+        """Devolve o valor de uma expressão em JavaScript."""
+        resposta = self.pedir("Runtime.evaluate", expression=expressao, returnByValue=True)
+        assert "exceptionDetails" not in resposta, resposta
+        return resposta["result"].get("value")
+
+    def fotografar(self, arquivo: Path) -> None:
+        """Grava o que está na janela, em PNG."""
+        arquivo.write_bytes(base64.b64decode(self.pedir("Page.captureScreenshot")["data"]))
+
+    def pedir(self, metodo: str, **parametros: object) -> Any:
+        """Manda um comando do protocolo e devolve o resultado dele."""
+        numero = self._enviar(metodo, **parametros)
+        while (mensagem := self._receber()).get("id") != numero:
+            pass
+        assert "result" in mensagem, mensagem
+        return mensagem["result"]
+
+    def _enviar(self, metodo: str, **parametros: object) -> int:
+        assert self.processo.stdin
+        numero = next(self.numeros)
+        mensagem = {"id": numero, "method": metodo, "params": parametros, **self.sessao}
+        self.processo.stdin.write(json.dumps(mensagem).encode() + b"\0")
+        self.processo.stdin.flush()
+        return numero
+
+    def _receber(self) -> Any:
+        assert self.processo.stdout
+        while b"\0" not in self.recebido:
+            pedaco = os.read(self.processo.stdout.fileno(), 1 << 20)
+            assert pedaco, "o Chromium terminou"
+            self.recebido += pedaco
+        texto, _, self.recebido = self.recebido.partition(b"\0")
+        mensagem = json.loads(texto)
+        if mensagem.get("method") == "Runtime.exceptionThrown":
+            self.erros.append(mensagem["params"])
+        return mensagem
+
+
+@contextmanager
+def abrir_navegador() -> Iterator[Navegador]:
+    """Liga o Chromium do PATH, que termina sozinho quando o pipe fecha, ou em dez minutos."""
+    with TemporaryDirectory(ignore_cleanup_errors=True) as perfil:
+        opcoes = ["--headless", "--disable-gpu", "--disable-background-networking"]
+        opcoes += ["--remote-debugging-pipe", f"--user-data-dir={perfil}"]
+        opcoes += ["--no-sandbox"] if os.geteuid() == 0 else []  # o root não tem sandbox
+        script = 'exec timeout 600 chromium "$@" 3<&0 4>&1 >/dev/null'  # ele lê do 3 e escreve no 4
+        comando = ["sh", "-c", script, "sh", *opcoes]
+        with Popen(comando, stdin=PIPE, stdout=PIPE, stderr=DEVNULL) as processo:
+            yield Navegador(processo)
 
 
 if __name__ == "__main__":
-    pagina = (AQUI / "lado-a-lado.html").as_uri() + DA_IMAGEM
-    chromium(pagina, "--window-size=1366,768", f"--screenshot={AQUI / 'lado-a-lado.png'}")
+    with abrir_navegador() as navegador:
+        navegador.abrir((AQUI / "lado-a-lado.html").as_uri() + DA_IMAGEM)
+        navegador.fotografar(AQUI / "lado-a-lado.png")

@@ -6,7 +6,6 @@ A busca não precisa de nada disto. Só a história que vai ser contada é repet
 import inspect
 import traceback
 from collections.abc import Iterator
-from pathlib import Path
 from typing import NamedTuple
 
 from comum import banco
@@ -19,7 +18,7 @@ from simulacao.busca import Falha, Plano
 from simulacao.juiz import Desfecho, desfecho
 from simulacao.loja import FAZER_O_COMMIT, LojaSimulada, Observador
 
-DAS_LOJAS = (RAIZ / "monolito", RAIZ / "microsservicos")
+DAS_LOJAS = (str(RAIZ / "monolito"), str(RAIZ / "microsservicos"))
 SO_REPASSAM = (banco.__file__, falhas.__file__, revezamento.__file__)  # nenhum passo é deles
 
 
@@ -150,9 +149,8 @@ class Narrador(Observador):
         linhas = []
         for nivel, numero in traceback.walk_stack(inspect.currentframe()):
             arquivo = nivel.f_code.co_filename
-            da_loja = any(map(Path(arquivo).is_relative_to, DAS_LOJAS))
-            serve = (da_loja and arquivo not in SO_REPASSAM) or arquivo == self.loja.codigo.arquivo
-            if serve and nivel not in self.de_quem_pediu:
+            da_loja = arquivo.startswith(DAS_LOJAS) and arquivo not in SO_REPASSAM
+            if (da_loja or arquivo == self.loja.codigo.arquivo) and nivel not in self.de_quem_pediu:
                 linhas.append(Linha(arquivo, numero))
         return linhas
 

@@ -1,0 +1,406 @@
+"""Os capítulos da página. Toda a prosa dela está aqui, e o resto vem da simulação.
+
+Depois de editar, rode `python tests/pagina/gerar.py`. Uma linha em branco separa dois parágrafos, e
+**isto** fica em negrito. As legendas aparecem na ordem em que estão escritas. Cada uma leva um lado
+até o próximo passo de `quem` que começa com `o_que`, e a geração para se esse passo não existe.
+"""
+
+from typing import NamedTuple
+
+from comum.opcoes import QuemCai
+from degraus_2pc import prometer_e_cumprir, quatro_commits, um_commit
+from degraus_saga import trabalho_e_ack
+from lados import CENARIOS, Lado, na_saga, no_2pc
+from lojas_dos_degraus import ComPromessas, ComQuatroCommits, ComUmBanco, SemDefesas
+
+ESQUERDA, DIREITA, AMBOS = [0], [1], [0, 1]
+PAGAMENTOS_CAI = QuemCai("pagamentos", "antes-de-responder")
+EM_QUAL_LOJA = ["Nas duas lojas", "Só no 2PC", "Só na saga", "Em nenhuma"]
+
+
+class Legenda(NamedTuple):
+    """O que a página diz quando estes lados chegam a este passo."""
+
+    lados: list[int]
+    quem: str
+    o_que: str
+    texto: str
+
+
+class Capitulo(NamedTuple):
+    """Uma introdução, uma aposta, duas histórias com legendas e a resposta."""
+
+    id: str  # como aparece no endereço da página
+    aba: str
+    titulo: str
+    introducao: str
+    pergunta: str
+    opcoes: list[str]
+    certa: str
+    lados: tuple[Lado, Lado]
+    legendas: list[Legenda]
+    resposta: str
+    com_rotina: bool = False  # se todo `recebe` e todo `ack` ganham uma linha
+
+
+TITULO = "Uma compra, quatro bancos de dados"
+ABERTURA = """
+Numa loja virtual, uma compra passa por quatro setores, e cada setor tem o seu banco de dados."""
+SETORES = {
+    "Pedidos": "anota a compra",
+    "Estoque": "separa o produto",
+    "Pagamentos": "cobra o cliente",
+    "Envio": "despacha o pacote",
+}
+CONVITE = """
+**E se o último recusar, depois que o cliente já pagou? E se um deles cair no meio?**
+
+Há duas respostas clássicas, o **Two-Phase Commit (2PC)** e a **saga**, e nenhuma sai de graça. Em
+cada capítulo, você aposta no que vai acontecer e depois confere. Leva uns vinte minutos."""
+
+PROBLEMA = Capitulo(
+    id="problema",
+    aba="O problema",
+    titulo="Um COMMIT ou quatro",
+    introducao="""
+        Um banco de dados junta várias alterações numa **transação**. No fim dela, o **COMMIT**
+        grava todas, ou o **ROLLBACK** descarta todas. Esse tudo ou nada é a **atomicidade**.
+
+        Carla pede uma caneca de R$ 25,00, mas Envio não entrega no CEP dela. Vamos tentar a compra
+        em duas lojas. Na primeira, os quatro setores dividem um banco. Na segunda, cada um tem o
+        seu.""",
+    pergunta="Com quatro bancos, quanto Carla paga?",
+    opcoes=["Nada", "R$ 25,00, e recebe a caneca", "R$ 25,00, e não recebe nada"],
+    certa="R$ 25,00, e não recebe nada",
+    lados=(
+        Lado("Um banco só", ComUmBanco(um_commit, CENARIOS["envio-recusado"])),
+        Lado("Quatro bancos", ComQuatroCommits(quatro_commits, CENARIOS["envio-recusado"])),
+    ),
+    legendas=[
+        Legenda(ESQUERDA, "pedidos", "feito", """
+            O tempo corre para baixo, e cada seta é uma mensagem. O **coordenador** é o programa que
+            chama os setores. Os cartões mostram o que cada setor tem do pedido."""),
+        Legenda(ESQUERDA, "pagamentos", "feito", """
+            Estoque tira a caneca, e Pagamentos cobra. Como ainda não houve COMMIT, tudo o que está
+            nos cartões é provisório."""),
+        Legenda(ESQUERDA, "coordenador", "ROLLBACK", """
+            Envio recusa. Um ROLLBACK descarta a transação inteira, e os cartões voltam a ficar
+            vazios."""),
+        Legenda(DIREITA, "estoque", "COMMIT", """
+            Agora são quatro bancos. Um COMMIT só alcança um banco, então cada setor faz o seu."""),
+        Legenda(DIREITA, "envio", "NÃO", """
+            Envio recusa de novo. Só que os outros três já fizeram COMMIT, e nenhum ROLLBACK desfaz
+            um COMMIT."""),
+    ],
+    resposta="""
+        Cada banco é atômico sozinho, mas a compra inteira não é. Esse é o problema que o 2PC e a
+        saga atacam.""",
+)
+
+SUCESSO = Capitulo(
+    id="sucesso",
+    aba="Dá certo",
+    titulo="Quando tudo dá certo",
+    introducao="""
+        Daqui em diante, são sempre quatro bancos. No **2PC**, a confirmação em duas fases, o
+        coordenador fala duas vezes com cada setor. Os setores são os **participantes**.
+
+        Na **saga**, cada setor é um programa separado, um **serviço**. A nossa é **coreografada**,
+        ou seja, não tem coordenador, e um serviço avisa o outro. (Numa saga orquestrada, há quem
+        comande.)
+
+        Ana pede 2 livros, que custam R$ 100,00, e nada dá errado.""",
+    pergunta="Em qual loja Envio fica sabendo do pedido antes de Ana pagar?",
+    opcoes=EM_QUAL_LOJA,
+    certa="Só no 2PC",
+    lados=(no_2pc("sucesso"), na_saga("sucesso")),
+    com_rotina=True,
+    legendas=[
+        Legenda(ESQUERDA, "estoque", "SIM", """
+            Na fase 1, o coordenador manda **preparar**. O SIM é uma **promessa** de fazer a sua
+            parte, e o participante a grava no disco antes de responder."""),
+        Legenda(ESQUERDA, "envio", "SIM", """
+            Quem promete põe uma **trava** (a barra larga) no que o pedido usa, e outro pedido que
+            queira o mesmo tem de esperar. Ana ainda não pagou."""),
+        Legenda(ESQUERDA, "coordenador", "CONFIRMAR", """
+            Com quatro SIM, o coordenador decide e grava a decisão num arquivo, o **log**. Daqui em
+            diante, a compra não tem volta."""),
+        Legenda(ESQUERDA, "pedidos", "feito", """
+            Na fase 2, cada um cumpre a promessa e solta a trava. (Os nossos só agem agora. Um banco
+            de verdade age antes do SIM e deixa só o COMMIT para a fase 2.)"""),
+        Legenda(DIREITA, "pedidos", "pedido.criado", """
+            Na saga, Pedidos grava o pedido e publica um **evento**, que é a notícia do que fez. O
+            evento espera na **fila** de Estoque (a barra oca), guardada por outro programa."""),
+        Legenda(DIREITA, "estoque", "ack", """
+            Estoque recebe o evento, reserva os livros com um COMMIT e publica o próximo. Só então
+            dá o **ack**, o aviso de que a fila pode esquecer o evento."""),
+        Legenda(DIREITA, "envio", "recebe", """
+            Pagamentos faz o mesmo. Quando Envio recebe o evento, a cobrança já teve o seu COMMIT, e
+            não há nenhuma trava entre um passo e outro."""),
+        Legenda(DIREITA, "pedidos", "ack", """
+            Envio despacha, e Pedidos conclui. Nos próximos capítulos, “recebe” e “ack” só aparecem
+            no serviço que cai."""),
+    ],
+    resposta="""
+        No 2PC, todos prometem e só depois a compra é gravada. Na saga, cada um grava a sua parte e
+        avisa o próximo.""",
+)
+
+RECUSA = Capitulo(
+    id="recusa",
+    aba="Recusa",
+    titulo="Envio recusa",
+    introducao="""
+        Voltamos à caneca de Carla, que deu errado no primeiro capítulo. Envio continua sem entregar
+        no CEP dela, e é o último a ser consultado.
+
+        Desta vez, o pedido passa pelo 2PC e pela saga. Fique de olho no cartão de Pagamentos, que é
+        o extrato de Carla.""",
+    pergunta="No fim, quantos lançamentos há no extrato de Carla?",
+    opcoes=["Nenhum, nas duas lojas", "Nenhum no 2PC, e dois na saga", "Dois, nas duas lojas"],
+    certa="Nenhum no 2PC, e dois na saga",
+    lados=(no_2pc("envio-recusado"), na_saga("envio-recusado")),
+    legendas=[
+        Legenda(ESQUERDA, "envio", "NÃO", """
+            Três prometem, e Envio vota NÃO. Um NÃO basta para o coordenador **abortar** o
+            pedido."""),
+        Legenda(ESQUERDA, "pedidos", "feito", """
+            Quem prometeu esquece a promessa e solta a trava. A caneca e o dinheiro nunca saíram do
+            lugar."""),
+        Legenda(DIREITA, "envio", "recusa", """
+            Na saga, a recusa encontra a caneca reservada e Carla já cobrada, como no primeiro
+            capítulo. É tarde para um ROLLBACK."""),
+        Legenda(DIREITA, "pagamentos", "compensa", """
+            O evento volta (a seta dupla), e Pagamentos faz uma **compensação**. É uma transação
+            nova, que devolve o dinheiro. A cobrança aconteceu, e Carla pode ter visto."""),
+        Legenda(DIREITA, "pedidos", "pedido.cancelado", """
+            Estoque também compensa, e Pedidos cancela. Um pacote despachado não tem compensação.
+            Por isso Envio é o **pivô**: depois que ele aceita, a saga só anda para a frente."""),
+    ],
+    resposta="""
+        O saldo termina igual nas duas lojas. Mas a saga cobrou e devolveu, e alguém teve de
+        programar cada compensação.""",
+)
+
+QUEDA = Capitulo(
+    id="queda",
+    aba="Queda",
+    titulo="Pagamentos cai antes de responder",
+    introducao="""
+        Um programa pode **cair**, ou morrer, a qualquer momento. Ele perde o que tinha na memória e
+        só volta com o que gravou no disco. Quem espera a resposta dele não sabe até onde ele
+        chegou.
+
+        Ana pede 2 livros. Pagamentos recebe a mensagem, grava e cai antes de responder. Mais tarde,
+        ele volta.""",
+    pergunta="Em qual loja Ana acaba recebendo os livros?",
+    opcoes=EM_QUAL_LOJA,
+    certa="Só na saga",
+    lados=(no_2pc("sucesso", PAGAMENTOS_CAI), na_saga("sucesso", PAGAMENTOS_CAI)),
+    legendas=[
+        Legenda(ESQUERDA, "coordenador", "Pagamentos não responde", """
+            Pagamentos grava a promessa e cai. O coordenador espera um prazo (**timeout**) e conta o
+            silêncio como NÃO. Ele só pode fazer isso na fase 1, antes de decidir."""),
+        Legenda(ESQUERDA, "pedidos", "feito", """
+            Ana logo fica sabendo que o pedido foi cancelado. Pagamentos ficou **em dúvida**, porque
+            prometeu e não conhece a decisão. O saldo de Ana continua travado."""),
+        Legenda(ESQUERDA, "pagamentos", "feito", """
+            Pagamentos volta e acha a promessa no disco. O log não tem CONFIRMAR, então o
+            coordenador manda abortar."""),
+        Legenda(DIREITA, "pagamentos", "Pagamentos cai", """
+            Na saga, Pagamentos cobra e cai. Ana pagou, e nenhum outro serviço sabe. Como não houve
+            ack, o evento continua na fila."""),
+        Legenda(DIREITA, "pagamentos", "pagamento.aprovado", """
+            Na volta, a fila entrega o evento de novo. Pagamentos tinha anotado a resposta no mesmo
+            COMMIT da cobrança, então só a repete (o *)."""),
+        Legenda(DIREITA, "pedidos", "pedido.concluido", """
+            Ana pagou uma vez só. Receber duas vezes e ter o efeito de uma é a
+            **idempotência**."""),
+    ],
+    resposta="""
+        O 2PC responde logo, mas perde a venda. A saga faz a venda, mas Ana espera sem prazo, e com
+        o dinheiro já cobrado.""",
+)
+
+SEM_ANOTAR = Capitulo(
+    id="sem-anotar",
+    aba="Sem anotar",
+    titulo="E se ninguém anotasse nada?",
+    introducao="""
+        O coordenador anota a decisão no log, e cada serviço anota as respostas que deu. Para ver se
+        isso faz falta, vamos estragar as duas lojas de propósito.
+
+        O 2PC fica sem o log, e o coordenador morre no começo da fase 2. A saga fica sem as
+        anotações, e com tabelas que aceitam o mesmo pedido duas vezes. Nela, Pagamentos cai como no
+        capítulo anterior.""",
+    pergunta="Quanto Ana paga pelos livros de R$ 100,00?",
+    opcoes=[
+        "R$ 100,00 nas duas lojas",
+        "Nada no 2PC, e R$ 200,00 na saga",
+        "R$ 200,00 no 2PC, e nada na saga",
+    ],
+    certa="Nada no 2PC, e R$ 200,00 na saga",
+    lados=(
+        Lado("2PC sem o log", ComPromessas(prometer_e_cumprir, CENARIOS["sucesso"], cair_em=10)),
+        Lado(
+            "Saga sem as anotações",
+            SemDefesas(trabalho_e_ack, CENARIOS["sucesso"], quem_cai=PAGAMENTOS_CAI),
+        ),
+    ),
+    legendas=[
+        Legenda(ESQUERDA, "envio", "SIM", """
+            Os quatro prometem. O coordenador decide confirmar, mas só guarda isso na memória."""),
+        Legenda(ESQUERDA, "coordenador", "Coordenador morre", """
+            Envio despacha o pacote, e o coordenador morre antes de avisar os outros."""),
+        Legenda(ESQUERDA, "pedidos", "feito", """
+            Na volta, ele não se lembra de ter decidido e aborta as três promessas que sobraram. O
+            pacote já saiu, de graça."""),
+        Legenda(DIREITA, "pagamentos", "Pagamentos cai", """
+            Pagamentos cobra e cai, sem anotar que já tratou esse evento."""),
+        Legenda(DIREITA, "pagamentos", "cobrar", """
+            A fila entrega de novo, porque ela garante a entrega **pelo menos uma vez**, e não
+            exatamente uma. Pagamentos cobra outra vez."""),
+        Legenda(DIREITA, "pedidos", "pedido.concluido", """
+            O pedido termina normalmente, e só o extrato de Ana mostra o erro."""),
+    ],
+    resposta="""
+        As duas lojas só resistem a uma queda porque anotam no disco. O 2PC anota a decisão antes de
+        avisar, e a saga anota a resposta junto com o trabalho.""",
+)
+
+BLOQUEIO = Capitulo(
+    id="bloqueio",
+    aba="Bloqueio",
+    titulo="Morre quem começou o pedido",
+    introducao="""
+        As duas lojas estão inteiras de novo. Agora morre o programa que começa o pedido e dá a
+        resposta ao cliente. No 2PC, é o coordenador. Na saga, é Pedidos.
+
+        Ana pede 2 livros, e a morte vem no mesmo ponto dos dois lados, logo depois que Estoque
+        responde. Enquanto o morto não volta, nenhuma das lojas começa outro pedido.""",
+    pergunta="Em qual loja o pacote de Ana sai antes de o morto voltar?",
+    opcoes=EM_QUAL_LOJA,
+    certa="Só na saga",
+    lados=(
+        no_2pc("sucesso", cair_em=4),
+        na_saga("sucesso", pedidos_cai_apos="p-1:estoque.reservado"),
+    ),
+    legendas=[
+        Legenda(ESQUERDA, "coordenador", "Coordenador morre", """
+            Estoque prometeu e não pode decidir sozinho. Os livros ficam travados até o coordenador
+            voltar, demore o que demorar. Esse é o **bloqueio** do 2PC."""),
+        Legenda(DIREITA, "pedidos", "Pedidos morre", """
+            Na saga, Pedidos morre no mesmo ponto. Os 2 livros de Ana estão reservados, e os outros
+            98 não estão travados."""),
+        Legenda(DIREITA, "envio", "envio.despachado", """
+            Pagamentos e Envio não precisam de Pedidos para trabalhar. O pacote sai, mas Ana ainda
+            vê o pedido pendente."""),
+        Legenda(ESQUERDA, "pedidos", "feito", """
+            O coordenador volta, não acha nada no log e aborta. Só agora os livros são
+            destravados."""),
+        Legenda(DIREITA, "pedidos", "ack", """
+            Pedidos volta e, por segurança, publica de novo o pedido pendente. Depois lê a sua fila
+            e conclui."""),
+        Legenda(DIREITA, "envio", "envio.despachado*", """
+            O evento repetido não faz mal, porque cada serviço só repete a resposta que anotou."""),
+        Legenda(DIREITA, "pedidos", "ack", """
+            Pedidos também reconhece a repetição, e as filas ficam vazias."""),
+    ],
+    resposta="""
+        Ana fica sem resposta nas duas lojas. Mas só no 2PC a morte de um programa deixa os dados
+        dos outros travados.""",
+)
+
+DECISAO = Capitulo(
+    id="decisao",
+    aba="Decisão",
+    titulo="Por que Estoque não desiste de esperar?",
+    introducao="""
+        No capítulo anterior, Estoque esperou, e no fim o pedido foi abortado. Parece que ele podia
+        ter abortado sozinho, depois de um tempo.
+
+        Agora os dois lados são o 2PC. Os quatro participantes dizem SIM ao pedido de Ana, e o
+        coordenador morre sem avisar ninguém. Num lado, ele morre depois do passo 8. No outro,
+        depois do passo 9.""",
+    pergunta="Quando o coordenador volta, como terminam os dois pedidos?",
+    opcoes=["Os dois cancelados", "Os dois concluídos", "Um cancelado, e o outro concluído"],
+    certa="Um cancelado, e o outro concluído",
+    lados=(
+        no_2pc("sucesso", cair_em=8, titulo="2PC: morte depois do passo 8"),
+        no_2pc("sucesso", cair_em=9, titulo="2PC: morte depois do passo 9"),
+    ),
+    legendas=[
+        Legenda(AMBOS, "envio", "SIM", "Até o passo 8, que é o último SIM, tudo é igual."),
+        Legenda(AMBOS, "coordenador", "Coordenador morre", """
+            O passo 9 é gravar a decisão. Compare os cartões dos quatro participantes, que são
+            iguais nos dois lados. Só o log é diferente, e eles não veem o log."""),
+        Legenda(AMBOS, "envio", "feito", """
+            Na volta, o coordenador lê o log. Sem a decisão, ele aborta. Com ela, confirma."""),
+        Legenda(AMBOS, "pedidos", "feito", """
+            Se Estoque tivesse abortado sozinho, erraria no segundo caso. Se tivesse confirmado
+            sozinho, erraria no primeiro."""),
+    ],
+    resposta="""
+        O log salvou a segunda venda. Quem prometeu vê a mesma coisa nos dois casos, então só pode
+        esperar.""",
+)
+
+DISPUTA = Capitulo(
+    id="disputa",
+    aba="Disputa",
+    titulo="Os dois últimos notebooks",
+    introducao="""
+        Até aqui havia um cliente de cada vez. Dois pedidos ao mesmo tempo deveriam terminar como se
+        um tivesse vindo depois do outro. Essa garantia é o **isolamento**.
+
+        Restam 2 notebooks. Carla pede os dois, mas não tem saldo. Logo atrás dela vem Ana, que
+        também pede os dois e pode pagar. Desta vez, ninguém cai.""",
+    pergunta="Em qual loja Ana leva os notebooks?",
+    opcoes=EM_QUAL_LOJA,
+    certa="Só no 2PC",
+    lados=(no_2pc("disputa"), na_saga("disputa")),
+    legendas=[
+        Legenda(ESQUERDA, "estoque", "espera", """
+            Os dois pedidos andam juntos. Carla chega primeiro a Estoque e trava os notebooks, e o
+            pedido de Ana **espera**."""),
+        Legenda(ESQUERDA, "estoque", "SIM", """
+            Pagamentos recusa Carla, e o pedido dela é abortado. A trava passa para Ana."""),
+        Legenda(ESQUERDA, "coordenador", "CONFIRMAR", """
+            A trava impede Estoque de prometer o mesmo produto duas vezes. Sem ela, se as duas
+            pudessem pagar, as duas ouviriam SIM, e faltariam notebooks."""),
+        Legenda(ESQUERDA, "pedidos", "feito", """
+            O isolamento vem de segurar as travas até o fim (o **2PL**), e não do 2PC em si. O preço
+            é a espera, porque quem quer o mesmo produto passa um de cada vez."""),
+        Legenda(DIREITA, "estoque", "recusa", """
+            Na saga, Estoque reserva para Carla e faz COMMIT. Ana não espera por nada. Ela encontra
+            a prateleira vazia e é recusada."""),
+        Legenda(DIREITA, "pagamentos", "pagamento.recusado", """
+            Só agora Pagamentos recusa Carla. Ana viu uma reserva já gravada, mas de uma saga que
+            ainda ia voltar atrás. Entre sagas, isso se chama **leitura suja**."""),
+        Legenda(DIREITA, "pedidos", "pedido.cancelado", """
+            Os notebooks voltam à prateleira, tarde demais. Um remédio é a **trava semântica**, em
+            que Estoque marca a reserva como provisória e faz Ana esperar. Aqui não há isso."""),
+    ],
+    resposta="""
+        Um pedido depois do outro, em qualquer ordem, Ana levaria os notebooks. A saga não tem
+        isolamento, e por isso ninguém levou.""",
+)
+
+CAPITULOS = [PROBLEMA, SUCESSO, RECUSA, QUEDA, SEM_ANOTAR, BLOQUEIO, DECISAO, DISPUTA]
+
+TITULO_DO_RESUMO = "Qual escolher?"
+COMPARACAO = [
+    ("", "2PC", "Saga coreografada"),
+    ("Alguém recusa", "quem prometeu aborta", "quem já gravou compensa"),
+    ("Alguém cai sem responder", "o pedido é cancelado", "o pedido espera na fila"),
+    ("Morre quem começou", "as travas ficam até ele voltar", "os outros seguem sem ele"),
+    ("Dois querem o mesmo", "um espera pelo outro", "um vê o que o outro ainda pode desfazer"),
+]
+CONSELHO = """
+Se tudo cabe num banco só, use um COMMIT e mais nada.
+
+Escolha o **2PC** se os bancos são poucos, próximos e seus, e se ninguém pode ver uma compra que
+depois é desfeita. Escolha a **saga** se os passos demoram ou são de equipes diferentes, e se você
+aceita programar as compensações e viver sem isolamento."""
+
+EXPLORE = "Escolha um pedido e uma falha, e avance. As duas lojas andam juntas."
