@@ -3,10 +3,12 @@
 import re
 import signal
 import sys
+import textwrap
 from urllib.parse import unquote
 
 import pytest
 
+from capitulos import CAPITULOS
 from comum.pasta import RAIZ
 from comum.terminal import MORTO
 from programas import LANCADOR, PRAZO, esperar
@@ -24,6 +26,8 @@ INSTALAR = "sh microsservicos/instalar.sh && .venv/bin/"  # .ci/run é quem roda
 
 
 def ancoras(arquivo):
+    if arquivo.suffix == ".html":
+        return [f"capitulo={id}" for id in ("resumo", *(capitulo.id for capitulo in CAPITULOS))]
     titulos = re.findall(r"^#+ (.*)", arquivo.read_text("utf-8"), re.M)
     return [re.sub(r"[^\w -]", "", titulo.lower()).replace(" ", "-") for titulo in titulos]
 
@@ -36,6 +40,28 @@ def test_os_links_levam_a_algum_lugar(documento):
         destino = origem.parent / caminho if caminho else origem
         assert destino.exists(), link
         assert not ancora or ancora in ancoras(destino), link
+
+
+PASSEIOS = ["monolito/README.md", "microsservicos/README.md"]
+
+
+@pytest.mark.parametrize("documento", PASSEIOS)
+def test_cada_trecho_esta_no_arquivo_do_link_que_vem_antes_dele(documento):
+    origem = RAIZ / documento
+    *pedacos, _ = re.split(r"```python\n(.*?)```", origem.read_text("utf-8"), flags=re.S)
+    assert pedacos
+    for prosa, trecho in zip(pedacos[::2], pedacos[1::2]):
+        arquivo = re.findall(r"\]\((.*?\.py)\)", prosa)[-1]
+        codigo = (origem.parent / arquivo).read_text("utf-8")
+        for parte in trecho.split("...\n"):
+            recuos = [textwrap.indent(parte, "    " * niveis) for niveis in range(4)]
+            assert any(f"\n{recuado}" in codigo for recuado in recuos), f"{arquivo}: {parte}"
+
+
+def test_os_dois_passeios_tem_os_mesmos_titulos():
+    titulos = [ancoras(RAIZ / documento) for documento in PASSEIOS]
+    do_2pc, da_saga = [lista[1 : lista.index("as-perguntas-da-prova")] for lista in titulos]
+    assert do_2pc == da_saga != []
 
 
 class Leitor:
@@ -69,7 +95,7 @@ class Leitor:
                 parou = "morreu|fora do ar" if "--falha" in linha else "ouvindo a fila"
                 programa.esperar_linha(parou)
         else:
-            status = MORTO if "--cair-em" in linha else 1 if "pytest" in linha else 0
+            status = MORTO if "--cair-em" in linha else 1 if "exercicios" in linha else 0
             self.maquina.terminar(programa, status, entrada="\n" * 20)
 
     def digitar_no_lancador(self, palavra):
