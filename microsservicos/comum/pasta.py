@@ -112,7 +112,7 @@ class Pasta:
         dizer(f"{self.caminho}: dados iniciais restaurados")
 
 
-def executar_comandos(banco: Banco, sql: str) -> None:
+def executar_comandos(banco: Banco | sqlite3.Cursor, sql: str) -> None:
     """Executa vários comandos separados por ";", sem o COMMIT que `executescript` faria antes."""
     comando = ""
     for trecho in sql.split(";"):

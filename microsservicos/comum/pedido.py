@@ -74,7 +74,7 @@ def dar_ids(banco: Banco, pedidos: list[PedidoNovo]) -> dict[str, PedidoNovo]:
         else:
             por_id[pedido["id"]] = pedido
     if repetidos:
-        dizer(abreviar(f"Pedidos que já existiam e ficam como estavam: {', '.join(repetidos)}"))
+        dizer(abreviar(f"Pedidos ignorados, porque os ids já existiam: {', '.join(repetidos)}"))
     return por_id
 
 

@@ -69,7 +69,7 @@ def conferir_servico(nome: str, ouve: Collection[str]) -> None:
     """Levanta ValueError se o OUVE do serviço e a tabela EVENTOS discordam."""
     for quem in [nome, *(ouvinte for rota in EVENTOS.values() for ouvinte in rota.ouvintes)]:
         if quem not in SERVICOS:
-            raise ValueError(f"{NA_TABELA}, falta um evento publicado por {quem}")
+            raise ValueError(f"{quem!r} não publica nada {NA_TABELA}. O nome está certo?")
     entregues = [tipo for tipo, rota in EVENTOS.items() if nome in rota.ouvintes]
     for tipo in entregues:
         if tipo not in ouve:

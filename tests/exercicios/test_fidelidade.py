@@ -5,9 +5,10 @@ if __name__ == "__main__":
 
 import pytest
 
+from comum.pedido import novo_pedido
 from comum.veredito import PARTES
 from saga.coreografia import SERVICOS
-from simulacao.casos import DE_UM_PEDIDO, TODOS
+from simulacao.casos import PERTO, TODOS, Caso
 from simulacao.correcao import exigir_que_de_certo
 from simulacao.loja_saga import CODIGO_REAL, LojaSaga
 
@@ -21,10 +22,11 @@ def fidelidade_faz_parte_da_loja():
 
 
 def test_ana_ganha_um_ponto_a_cada_real():
-    loja = LojaSaga(CODIGO_REAL, DE_UM_PEDIDO["sucesso"])
+    compras = [novo_pedido("ana", "livro", 2, PERTO), novo_pedido("ana", "caneca", 1, PERTO)]
+    loja = LojaSaga(CODIGO_REAL, Caso(compras, ["concluido", "concluido"]))
     exigir_que_de_certo([loja], max_falhas=0)
     pontos = loja.bancos["fidelidade"].execute("SELECT pedido, cliente, pontos FROM pontos")
-    assert pontos.fetchall() == [("p-1", "ana", 100)]
+    assert sorted(pontos) == [("p-1", "ana", 100), ("p-2", "ana", 25)]
 
 
 def test_so_um_pedido_concluido_tem_pontos_e_ele_sempre_tem():

@@ -118,7 +118,12 @@ CONSULTAR = 'banco.execute("SELECT 1 FROM desistencias WHERE pedido = :id", pedi
             "tem uma linha 'fora' em envios",
         ),
         ({ANOTAR: 'pedido["numero"]'}, "servico_envio.py, linha 33, em desistir: KeyError"),
-        ({"desistencia.anotada": "desistencia.ok"}, "linha 31, na resposta.*não está na tabela"),
+        ({"desistencia.anotada": "desistencia.ok"}, "linha 31, na função.*não está na tabela"),
+        ({"CREATE TABLE IF NOT EXISTS desi": "CREATE TABLE desi"}, "TABELAS.*already exists"),
+        (
+            {"TEXT NOT NULL);": "TEXT NOT NULL); DROP TABLE IF EXISTS desistencias;"},
+            "Envio volta.*deveria ter ficado cancelado",
+        ),
         ({"desistencias (pedido TEXT": "desistencias pedido TEXT"}, "servico_envio.py, em TABELAS"),
     ],
 )

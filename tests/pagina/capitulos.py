@@ -53,10 +53,10 @@ SETORES = {
     "Envio": "despacha o pacote",
 }
 CONVITE = """
-**E se o último recusar, depois que o cliente já pagou? E se um deles cair no meio?**
+**E se um deles recusar? E se um deles cair no meio da compra?**
 
-Há duas respostas clássicas, o **Two-Phase Commit (2PC)** e a **saga**, e nenhuma sai de graça. Em
-cada capítulo, você aposta no que vai acontecer e depois confere. Leva uns vinte minutos."""
+Há duas respostas clássicas, o **Two-Phase Commit (2PC)** e a **saga**, e nenhuma sai de graça.
+Em cada capítulo, você aposta no que vai acontecer e depois confere. Leva uns vinte minutos."""
 
 PROBLEMA = Capitulo(
     id="problema",
@@ -66,11 +66,11 @@ PROBLEMA = Capitulo(
         Um banco de dados junta várias alterações numa **transação**. No fim dela, o **COMMIT**
         grava todas, ou o **ROLLBACK** descarta todas. Esse tudo ou nada é a **atomicidade**.
 
-        Carla pede uma caneca de R$ 25,00, mas Envio não entrega no CEP dela. Vamos tentar a compra
-        em duas lojas. Na primeira, os quatro setores dividem um banco. Na segunda, cada um tem o
-        seu.""",
+        Carla pede uma caneca de R$ 25,00, mas Envio não entrega no CEP dela. Vamos tentar a
+        compra em duas lojas. Na primeira, os quatro setores dividem um banco. Na segunda, cada
+        um tem o seu.""",
     pergunta="Com quatro bancos, quanto Carla paga?",
-    opcoes=["Nada", "R$ 25,00, e recebe a caneca", "R$ 25,00, e não recebe nada"],
+    opcoes=["Nada", "R$ 25,00, que o banco devolve", "R$ 25,00, e não recebe nada"],
     certa="R$ 25,00, e não recebe nada",
     lados=(
         Lado("Um banco só", ComUmBanco(um_commit, CENARIOS["envio-recusado"])),
@@ -78,23 +78,23 @@ PROBLEMA = Capitulo(
     ),
     legendas=[
         Legenda(ESQUERDA, "pedidos", "feito", """
-            O tempo corre para baixo, e cada seta é uma mensagem. O **coordenador** é o programa que
-            chama os setores. Os cartões mostram o que cada setor tem do pedido."""),
+            O tempo corre para baixo, e cada seta é uma mensagem. O **coordenador** é o
+            programa que chama os setores. Os cartões mostram o que cada setor tem do pedido."""),
         Legenda(ESQUERDA, "pagamentos", "feito", """
-            Estoque tira a caneca, e Pagamentos cobra. Como ainda não houve COMMIT, tudo o que está
-            nos cartões é provisório."""),
+            Pedidos já anotou “concluído”, Estoque tirou a caneca, e Pagamentos cobrou. Como
+            ainda não houve COMMIT, tudo isso é provisório."""),
         Legenda(ESQUERDA, "coordenador", "ROLLBACK", """
             Envio recusa. Um ROLLBACK descarta a transação inteira, e os cartões voltam a ficar
             vazios."""),
         Legenda(DIREITA, "estoque", "COMMIT", """
             Agora são quatro bancos. Um COMMIT só alcança um banco, então cada setor faz o seu."""),
         Legenda(DIREITA, "envio", "NÃO", """
-            Envio recusa de novo. Só que os outros três já fizeram COMMIT, e nenhum ROLLBACK desfaz
-            um COMMIT."""),
+            Envio recusa de novo. Só que os outros três já fizeram COMMIT, e nenhum ROLLBACK
+            desfaz um COMMIT."""),
     ],
     resposta="""
-        Cada banco é atômico sozinho, mas a compra inteira não é. Esse é o problema que o 2PC e a
-        saga atacam.""",
+        Cada banco é atômico sozinho, mas a compra inteira não é. Esse é o problema que o 2PC e
+        a saga atacam.""",
 )
 
 SUCESSO = Capitulo(
@@ -102,12 +102,13 @@ SUCESSO = Capitulo(
     aba="Dá certo",
     titulo="Quando tudo dá certo",
     introducao="""
-        Daqui em diante, são sempre quatro bancos. No **2PC**, a confirmação em duas fases, o
-        coordenador fala duas vezes com cada setor. Os setores são os **participantes**.
+        Daqui em diante, são duas lojas, as duas com quatro bancos. A primeira usa o **2PC**, a
+        confirmação em duas fases. O coordenador consulta os setores, que são os
+        **participantes**, e depois avisa o que decidiu.
 
-        Na **saga**, cada setor é um programa separado, um **serviço**. A nossa é **coreografada**,
-        ou seja, não tem coordenador, e um serviço avisa o outro. (Numa saga orquestrada, há quem
-        comande.)
+        A segunda usa uma **saga**. Cada setor é um programa separado, um **serviço**, e o
+        pedido passa por Pedidos, Estoque, Pagamentos e Envio. Essa saga é **coreografada**, ou
+        seja, não tem coordenador, e um serviço avisa o outro.
 
         Ana pede 2 livros, que custam R$ 100,00, e nada dá errado.""",
     pergunta="Em qual loja Envio fica sabendo do pedido antes de Ana pagar?",
@@ -117,33 +118,35 @@ SUCESSO = Capitulo(
     com_rotina=True,
     legendas=[
         Legenda(ESQUERDA, "estoque", "SIM", """
-            Na fase 1, o coordenador manda **preparar**. O SIM é uma **promessa** de fazer a sua
-            parte, e o participante a grava no disco antes de responder."""),
+            Na fase 1, o coordenador manda **preparar**. Cada participante vota SIM ou NÃO. O
+            SIM é uma **promessa** de fazer a sua parte, gravada no disco antes da resposta."""),
         Legenda(ESQUERDA, "envio", "SIM", """
-            Quem promete põe uma **trava** (a barra larga) no que o pedido usa, e outro pedido que
-            queira o mesmo tem de esperar. Ana ainda não pagou."""),
+            Quem promete põe uma **trava** (a barra larga) no que o pedido usa, e outro pedido
+            que queira o mesmo tem de esperar. Ana ainda não pagou."""),
         Legenda(ESQUERDA, "coordenador", "CONFIRMAR", """
-            Com quatro SIM, o coordenador decide e grava a decisão num arquivo, o **log**. Daqui em
-            diante, a compra não tem volta."""),
+            Com quatro SIM, o coordenador decide e grava a decisão num arquivo, o **log**.
+            Daqui em diante, a compra não tem volta."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
-            Na fase 2, cada um cumpre a promessa e solta a trava. (Os nossos só agem agora. Um banco
-            de verdade age antes do SIM e deixa só o COMMIT para a fase 2.)"""),
+            Na fase 2, o coordenador manda **confirmar**, do último ao primeiro. Cada um cumpre
+            a promessa, faz o seu COMMIT e solta a trava."""),
         Legenda(DIREITA, "pedidos", "pedido.criado", """
-            Na saga, Pedidos grava o pedido e publica um **evento**, que é a notícia do que fez. O
-            evento espera na **fila** de Estoque (a barra oca), guardada por outro programa."""),
+            Na saga, Pedidos grava o pedido e publica um **evento**, que é a notícia do que
+            fez. O evento espera na **fila** de Estoque (a barra de borda dupla), que outro
+            programa guarda."""),
         Legenda(DIREITA, "estoque", "ack", """
-            Estoque recebe o evento, reserva os livros com um COMMIT e publica o próximo. Só então
-            dá o **ack**, o aviso de que a fila pode esquecer o evento."""),
+            Estoque recebe o evento, reserva os livros com um COMMIT e publica o próximo. Só
+            então dá o **ack**, o aviso de que a fila pode esquecer o evento."""),
         Legenda(DIREITA, "envio", "recebe", """
-            Pagamentos faz o mesmo. Quando Envio recebe o evento, a cobrança já teve o seu COMMIT, e
-            não há nenhuma trava entre um passo e outro."""),
+            Pagamentos faz o mesmo. Quando Envio recebe o evento, a cobrança já teve o seu
+            COMMIT, e não há nenhuma trava entre um passo e outro."""),
         Legenda(DIREITA, "pedidos", "ack", """
-            Envio despacha, e Pedidos conclui. Nos próximos capítulos, “recebe” e “ack” só aparecem
-            no serviço que cai."""),
+            Envio despacha, e Pedidos conclui. Nos próximos capítulos, “recebe” e “ack” só
+            aparecem no serviço que cai."""),
     ],
     resposta="""
-        No 2PC, todos prometem e só depois a compra é gravada. Na saga, cada um grava a sua parte e
-        avisa o próximo.""",
+        No 2PC, todos prometem e só depois a compra é gravada. Na saga, cada um grava e avisa o
+        próximo. (Na fase 1, os nossos participantes só conferem. Um banco de verdade já trava
+        e altera os dados, mas segura o COMMIT.)""",
 )
 
 RECUSA = Capitulo(
@@ -151,35 +154,41 @@ RECUSA = Capitulo(
     aba="Recusa",
     titulo="Envio recusa",
     introducao="""
-        Voltamos à caneca de Carla, que deu errado no primeiro capítulo. Envio continua sem entregar
-        no CEP dela, e é o último a ser consultado.
+        Voltamos à caneca de Carla, que deu errado no primeiro capítulo. Envio continua sem
+        entregar no CEP dela, e é o último a ser consultado.
 
-        Desta vez, o pedido passa pelo 2PC e pela saga. Fique de olho no cartão de Pagamentos, que é
-        o extrato de Carla.""",
+        Desta vez, o pedido passa pelo 2PC e pela saga. Fique de olho no cartão de Pagamentos,
+        que é o extrato de Carla.""",
     pergunta="No fim, quantos lançamentos há no extrato de Carla?",
-    opcoes=["Nenhum, nas duas lojas", "Nenhum no 2PC, e dois na saga", "Dois, nas duas lojas"],
+    opcoes=[
+        "Nenhum, nas duas lojas",
+        "Nenhum no 2PC, e um na saga",
+        "Nenhum no 2PC, e dois na saga",
+    ],
     certa="Nenhum no 2PC, e dois na saga",
     lados=(no_2pc("envio-recusado"), na_saga("envio-recusado")),
     legendas=[
         Legenda(ESQUERDA, "envio", "NÃO", """
             Três prometem, e Envio vota NÃO. Um NÃO basta para o coordenador **abortar** o
-            pedido."""),
+            pedido, que é o ROLLBACK do 2PC."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
-            Quem prometeu esquece a promessa e solta a trava. A caneca e o dinheiro nunca saíram do
-            lugar."""),
+            Quem prometeu esquece a promessa e solta a trava. A caneca e o dinheiro nunca
+            saíram do lugar."""),
         Legenda(DIREITA, "envio", "recusa", """
             Na saga, a recusa encontra a caneca reservada e Carla já cobrada, como no primeiro
             capítulo. É tarde para um ROLLBACK."""),
         Legenda(DIREITA, "pagamentos", "compensa", """
-            O evento volta (a seta dupla), e Pagamentos faz uma **compensação**. É uma transação
-            nova, que devolve o dinheiro. A cobrança aconteceu, e Carla pode ter visto."""),
+            Envio publica a recusa (a seta de linha dupla), e Pagamentos faz uma
+            **compensação**. É uma transação nova, que devolve o dinheiro. A cobrança
+            aconteceu, e Carla pode ter visto."""),
         Legenda(DIREITA, "pedidos", "pedido.cancelado", """
-            Estoque também compensa, e Pedidos cancela. Um pacote despachado não tem compensação.
-            Por isso Envio é o **pivô**: depois que ele aceita, a saga só anda para a frente."""),
+            Estoque também compensa, e Pedidos cancela. Um pacote despachado não voltaria,
+            então Envio é o **pivô**. Antes dele, tudo tem compensação. Depois dele, ninguém
+            pode recusar."""),
     ],
     resposta="""
         O saldo termina igual nas duas lojas. Mas a saga cobrou e devolveu, e alguém teve de
-        programar cada compensação.""",
+        programar cada compensação. Se uma falha, é repetida até dar certo.""",
 )
 
 QUEDA = Capitulo(
@@ -187,39 +196,40 @@ QUEDA = Capitulo(
     aba="Queda",
     titulo="Pagamentos cai antes de responder",
     introducao="""
-        Um programa pode **cair**, ou morrer, a qualquer momento. Ele perde o que tinha na memória e
-        só volta com o que gravou no disco. Quem espera a resposta dele não sabe até onde ele
-        chegou.
+        Um programa pode **cair**, ou morrer, a qualquer momento. Ele perde o que tinha na
+        memória e só volta com o que gravou no disco. Quem espera a resposta dele não sabe até
+        onde ele chegou.
 
-        Ana pede 2 livros. Pagamentos recebe a mensagem, grava e cai antes de responder. Mais tarde,
-        ele volta.""",
+        Ana pede 2 livros. Pagamentos recebe a mensagem, grava e cai antes de responder. Mais
+        tarde, ele volta.""",
     pergunta="Em qual loja Ana acaba recebendo os livros?",
     opcoes=EM_QUAL_LOJA,
     certa="Só na saga",
     lados=(no_2pc("sucesso", PAGAMENTOS_CAI), na_saga("sucesso", PAGAMENTOS_CAI)),
     legendas=[
         Legenda(ESQUERDA, "coordenador", "Pagamentos não responde", """
-            Pagamentos grava a promessa e cai. O coordenador espera um prazo (**timeout**) e conta o
-            silêncio como NÃO. Ele só pode fazer isso na fase 1, antes de decidir."""),
+            Pagamentos grava a promessa e cai. O coordenador espera um prazo (**timeout**) e
+            conta o silêncio como NÃO. Isso só é possível na fase 1. Depois da decisão, ele
+            insiste até o participante voltar."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
-            Ana logo fica sabendo que o pedido foi cancelado. Pagamentos ficou **em dúvida**, porque
-            prometeu e não conhece a decisão. O saldo de Ana continua travado."""),
+            O pedido é cancelado. A promessa e a trava de Pagamentos continuam no disco dele.
+            Quem prometeu e não conhece a decisão está **em dúvida**."""),
         Legenda(ESQUERDA, "pagamentos", "feito", """
             Pagamentos volta e acha a promessa no disco. O log não tem CONFIRMAR, então o
             coordenador manda abortar."""),
         Legenda(DIREITA, "pagamentos", "Pagamentos cai", """
-            Na saga, Pagamentos cobra e cai. Ana pagou, e nenhum outro serviço sabe. Como não houve
-            ack, o evento continua na fila."""),
+            Na saga, Pagamentos cobra, anota a resposta que vai dar e cai. Ana pagou, e nenhum
+            outro serviço sabe. Como não houve ack, o evento continua na fila."""),
         Legenda(DIREITA, "pagamentos", "pagamento.aprovado", """
-            Na volta, a fila entrega o evento de novo. Pagamentos tinha anotado a resposta no mesmo
-            COMMIT da cobrança, então só a repete (o *)."""),
+            Na volta, a fila entrega o evento de novo. A anotação foi gravada no mesmo COMMIT
+            da cobrança, então Pagamentos só reenvia a resposta, marcada com *."""),
         Legenda(DIREITA, "pedidos", "pedido.concluido", """
-            Ana pagou uma vez só. Receber duas vezes e ter o efeito de uma é a
+            Ana pagou uma vez só. Tratar o mesmo evento duas vezes, com o efeito de uma, é a
             **idempotência**."""),
     ],
     resposta="""
-        O 2PC responde logo, mas perde a venda. A saga faz a venda, mas Ana espera sem prazo, e com
-        o dinheiro já cobrado.""",
+        O 2PC responde no fim do prazo, mas perde a venda. A saga faz a venda, mas Ana espera
+        sem prazo, e com o dinheiro já cobrado.""",
 )
 
 SEM_ANOTAR = Capitulo(
@@ -227,12 +237,12 @@ SEM_ANOTAR = Capitulo(
     aba="Sem anotar",
     titulo="E se ninguém anotasse nada?",
     introducao="""
-        O coordenador anota a decisão no log, e cada serviço anota as respostas que deu. Para ver se
-        isso faz falta, vamos estragar as duas lojas de propósito.
+        O coordenador anota a decisão no log, e cada serviço anota as respostas que deu. Para
+        ver se isso faz falta, vamos estragar as duas lojas de propósito.
 
-        O 2PC fica sem o log, e o coordenador morre no começo da fase 2. A saga fica sem as
-        anotações, e com tabelas que aceitam o mesmo pedido duas vezes. Nela, Pagamentos cai como no
-        capítulo anterior.""",
+        O 2PC fica sem o log, e o coordenador morre depois do primeiro aviso da fase 2, que vai
+        para Envio. A saga fica sem as anotações e sem as chaves únicas das tabelas. Nela,
+        Pagamentos cai como no capítulo anterior.""",
     pergunta="Quanto Ana paga pelos livros de R$ 100,00?",
     opcoes=[
         "R$ 100,00 nas duas lojas",
@@ -253,8 +263,8 @@ SEM_ANOTAR = Capitulo(
         Legenda(ESQUERDA, "coordenador", "Coordenador morre", """
             Envio despacha o pacote, e o coordenador morre antes de avisar os outros."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
-            Na volta, ele não se lembra de ter decidido e aborta as três promessas que sobraram. O
-            pacote já saiu, de graça."""),
+            Na volta, ele não se lembra de ter decidido e aborta as três promessas que
+            sobraram. O pacote já saiu, de graça."""),
         Legenda(DIREITA, "pagamentos", "Pagamentos cai", """
             Pagamentos cobra e cai, sem anotar que já tratou esse evento."""),
         Legenda(DIREITA, "pagamentos", "cobrar", """
@@ -264,21 +274,21 @@ SEM_ANOTAR = Capitulo(
             O pedido termina normalmente, e só o extrato de Ana mostra o erro."""),
     ],
     resposta="""
-        As duas lojas só resistem a uma queda porque anotam no disco. O 2PC anota a decisão antes de
-        avisar, e a saga anota a resposta junto com o trabalho.""",
+        As duas lojas só resistem a uma queda porque anotam no disco. O 2PC anota a decisão
+        antes de avisar, e a saga anota a resposta junto com o trabalho.""",
 )
 
 BLOQUEIO = Capitulo(
     id="bloqueio",
     aba="Bloqueio",
-    titulo="Morre quem começou o pedido",
+    titulo="Cai o programa que iniciou o pedido",
     introducao="""
         As duas lojas estão inteiras de novo. Agora morre o programa que começa o pedido e dá a
         resposta ao cliente. No 2PC, é o coordenador. Na saga, é Pedidos.
 
         Ana pede 2 livros, e a morte vem no mesmo ponto dos dois lados, logo depois que Estoque
-        responde. Enquanto o morto não volta, nenhuma das lojas começa outro pedido.""",
-    pergunta="Em qual loja o pacote de Ana sai antes de o morto voltar?",
+        responde. Enquanto ele não volta, nenhuma das lojas começa outro pedido.""",
+    pergunta="Em qual loja o pacote de Ana sai antes de o programa voltar?",
     opcoes=EM_QUAL_LOJA,
     certa="Só na saga",
     lados=(
@@ -287,28 +297,29 @@ BLOQUEIO = Capitulo(
     ),
     legendas=[
         Legenda(ESQUERDA, "coordenador", "Coordenador morre", """
-            Estoque prometeu e não pode decidir sozinho. Os livros ficam travados até o coordenador
-            voltar, demore o que demorar. Esse é o **bloqueio** do 2PC."""),
+            Estoque prometeu e só fala com o coordenador. Os 100 livros ficam travados até ele
+            voltar, e qualquer sistema que precise deles fica parado. Esse é o **bloqueio** do
+            2PC."""),
         Legenda(DIREITA, "pedidos", "Pedidos morre", """
-            Na saga, Pedidos morre no mesmo ponto. Os 2 livros de Ana estão reservados, e os outros
-            98 não estão travados."""),
+            Na saga, Pedidos morre no mesmo ponto. Os 2 livros de Ana estão reservados, e os
+            outros 98 não estão travados."""),
         Legenda(DIREITA, "envio", "envio.despachado", """
-            Pagamentos e Envio não precisam de Pedidos para trabalhar. O pacote sai, mas Ana ainda
-            vê o pedido pendente."""),
+            Pagamentos e Envio não precisam de Pedidos para trabalhar. O pacote sai, mas no
+            banco de Pedidos a compra continua pendente."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
             O coordenador volta, não acha nada no log e aborta. Só agora os livros são
             destravados."""),
         Legenda(DIREITA, "pedidos", "ack", """
-            Pedidos volta e, por segurança, publica de novo o pedido pendente. Depois lê a sua fila
-            e conclui."""),
+            Pedidos volta e, por segurança, publica de novo o pedido pendente. Depois lê a sua
+            fila e conclui."""),
         Legenda(DIREITA, "envio", "envio.despachado*", """
             O evento repetido não faz mal, porque cada serviço só repete a resposta que anotou."""),
         Legenda(DIREITA, "pedidos", "ack", """
             Pedidos também reconhece a repetição, e as filas ficam vazias."""),
     ],
     resposta="""
-        Ana fica sem resposta nas duas lojas. Mas só no 2PC a morte de um programa deixa os dados
-        dos outros travados.""",
+        Durante a queda, Ana ficou sem resposta nas duas lojas. O 2PC travou os livros. A saga
+        seguiu, mas teria parado se caísse o próximo a agir.""",
 )
 
 DECISAO = Capitulo(
@@ -316,15 +327,15 @@ DECISAO = Capitulo(
     aba="Decisão",
     titulo="Por que Estoque não desiste de esperar?",
     introducao="""
-        No capítulo anterior, Estoque esperou, e no fim o pedido foi abortado. Parece que ele podia
-        ter abortado sozinho, depois de um tempo.
+        No capítulo anterior, Estoque esperou, e no fim o pedido foi abortado. Parece que ele
+        podia ter abortado sozinho, depois de um tempo.
 
         Agora os dois lados são o 2PC. Os quatro participantes dizem SIM ao pedido de Ana, e o
-        coordenador morre sem avisar ninguém. Num lado, ele morre depois do passo 8. No outro,
-        depois do passo 9.""",
-    pergunta="Quando o coordenador volta, como terminam os dois pedidos?",
-    opcoes=["Os dois cancelados", "Os dois concluídos", "Um cancelado, e o outro concluído"],
-    certa="Um cancelado, e o outro concluído",
+        coordenador morre sem avisar ninguém. Vamos ver essa morte em dois instantes, um logo
+        depois do outro.""",
+    pergunta="Se todos disseram SIM, o que Estoque pode fazer sozinho, sem risco de errar?",
+    opcoes=["Abortar", "Confirmar", "Nenhum dos dois"],
+    certa="Nenhum dos dois",
     lados=(
         no_2pc("sucesso", cair_em=8, titulo="2PC: morte depois do passo 8"),
         no_2pc("sucesso", cair_em=9, titulo="2PC: morte depois do passo 9"),
@@ -341,8 +352,8 @@ DECISAO = Capitulo(
             sozinho, erraria no primeiro."""),
     ],
     resposta="""
-        O log salvou a segunda venda. Quem prometeu vê a mesma coisa nos dois casos, então só pode
-        esperar.""",
+        O log salvou a segunda venda. Quem prometeu vê a mesma coisa nos dois casos, e nem
+        perguntar aos outros adianta. Só resta esperar.""",
 )
 
 DISPUTA = Capitulo(
@@ -350,8 +361,8 @@ DISPUTA = Capitulo(
     aba="Disputa",
     titulo="Os dois últimos notebooks",
     introducao="""
-        Até aqui havia um cliente de cada vez. Dois pedidos ao mesmo tempo deveriam terminar como se
-        um tivesse vindo depois do outro. Essa garantia é o **isolamento**.
+        Até aqui havia um cliente de cada vez. Dois pedidos ao mesmo tempo deveriam terminar
+        como se um tivesse vindo depois do outro. Essa garantia é o **isolamento**.
 
         Restam 2 notebooks. Carla pede os dois, mas não tem saldo. Logo atrás dela vem Ana, que
         também pede os dois e pode pagar. Desta vez, ninguém cai.""",
@@ -361,25 +372,29 @@ DISPUTA = Capitulo(
     lados=(no_2pc("disputa"), na_saga("disputa")),
     legendas=[
         Legenda(ESQUERDA, "estoque", "espera", """
-            Os dois pedidos andam juntos. Carla chega primeiro a Estoque e trava os notebooks, e o
-            pedido de Ana **espera**."""),
+            Os dois pedidos andam juntos. Carla chega primeiro a Estoque e trava os notebooks,
+            e o pedido de Ana **espera**."""),
         Legenda(ESQUERDA, "estoque", "SIM", """
             Pagamentos recusa Carla, e o pedido dela é abortado. A trava passa para Ana."""),
         Legenda(ESQUERDA, "coordenador", "CONFIRMAR", """
-            A trava impede Estoque de prometer o mesmo produto duas vezes. Sem ela, se as duas
-            pudessem pagar, as duas ouviriam SIM, e faltariam notebooks."""),
+            Ana consegue porque a promessa de Carla nunca tirou nada da prateleira. A trava
+            serve para outra coisa. Sem ela, se as duas pudessem pagar, as duas ouviriam SIM, e
+            faltariam notebooks."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
-            O isolamento vem de segurar as travas até o fim (o **2PL**), e não do 2PC em si. O preço
-            é a espera, porque quem quer o mesmo produto passa um de cada vez."""),
+            As duas fases dão a atomicidade. O isolamento vem de segurar as travas até o fim
+            (nos livros, **two-phase locking**). O preço é que os pedidos do mesmo produto
+            passam um de cada vez."""),
         Legenda(DIREITA, "estoque", "recusa", """
-            Na saga, Estoque reserva para Carla e faz COMMIT. Ana não espera por nada. Ela encontra
-            a prateleira vazia e é recusada."""),
+            Na saga, Estoque reserva para Carla sem saber se ela pode pagar. Ana vem logo
+            atrás, encontra a prateleira vazia e é recusada."""),
         Legenda(DIREITA, "pagamentos", "pagamento.recusado", """
-            Só agora Pagamentos recusa Carla. Ana viu uma reserva já gravada, mas de uma saga que
-            ainda ia voltar atrás. Entre sagas, isso se chama **leitura suja**."""),
+            Só agora Pagamentos recusa Carla. Ana viu a reserva de uma saga que ainda ia voltar
+            atrás. Entre sagas, isso se chama **leitura suja**, mesmo que a reserva já tenha
+            tido o seu COMMIT."""),
         Legenda(DIREITA, "pedidos", "pedido.cancelado", """
-            Os notebooks voltam à prateleira, tarde demais. Um remédio é a **trava semântica**, em
-            que Estoque marca a reserva como provisória e faz Ana esperar. Aqui não há isso."""),
+            Os notebooks voltam à prateleira, tarde demais. Uma saída seria a **trava
+            semântica**, que é marcar a reserva como provisória, para Ana esperar ou tentar de
+            novo."""),
     ],
     resposta="""
         Um pedido depois do outro, em qualquer ordem, Ana levaria os notebooks. A saga não tem
@@ -392,15 +407,18 @@ TITULO_DO_RESUMO = "Qual escolher?"
 COMPARACAO = [
     ("", "2PC", "Saga coreografada"),
     ("Alguém recusa", "quem prometeu aborta", "quem já gravou compensa"),
-    ("Alguém cai sem responder", "o pedido é cancelado", "o pedido espera na fila"),
-    ("Morre quem começou", "as travas ficam até ele voltar", "os outros seguem sem ele"),
+    ("Um setor cai", "sem o voto dele, cancela; com o SIM, obedece na volta", "o pedido espera"),
+    ("Cai quem iniciou", "as travas ficam até ele voltar", "os outros seguem, sem concluir"),
     ("Dois querem o mesmo", "um espera pelo outro", "um vê o que o outro ainda pode desfazer"),
 ]
 CONSELHO = """
 Se tudo cabe num banco só, use um COMMIT e mais nada.
 
-Escolha o **2PC** se os bancos são poucos, próximos e seus, e se ninguém pode ver uma compra que
-depois é desfeita. Escolha a **saga** se os passos demoram ou são de equipes diferentes, e se você
-aceita programar as compensações e viver sem isolamento."""
+Escolha o **2PC** se é inaceitável cobrar e depois devolver, e se os bancos são poucos, seus e
+estão na mesma rede, porque cada mensagem lenta prolonga as travas. Escolha a **saga** se os
+passos demoram ou são de equipes diferentes, e se você aceita programar as compensações e o
+isolamento que faltar."""
 
-EXPLORE = "Escolha um pedido e uma falha, e avance. As duas lojas andam juntas."
+EXPLORE = """
+Escolha um pedido e uma falha e avance. As duas lojas andam juntas. Para começar, faça
+Pagamentos cair depois de responder."""

@@ -5,8 +5,9 @@ from typing import NamedTuple
 
 from comum.opcoes import MOMENTOS, QuemCai
 from comum.raias import passo_de_queda
+from duas_fases.diagrama import COORDENADOR
 from lados import CENARIOS, Lado, na_saga, no_2pc
-from saga.coreografia import EVENTOS
+from saga.coreografia import EVENTOS, Evento
 from simulacao.loja_saga import LojaSaga
 from simulacao.narrador import narrar
 
@@ -51,17 +52,22 @@ def _mortes_do_coordenador(cenario: str) -> Iterator[Escolha]:
             ids = [f"{passo.pedido}:{tipo}" for tipo in do_votante]
             evento = next((id for id in ids if id in saga.publicados), evento)
         quem = passo.de.capitalize()
+        cumpre = (
+            "confirmar" if retrato.raias[COORDENADOR].guarda[passo.pedido] != "nada" else "abortar"
+        )
         depois_de = {
             "sim": f"do SIM de {quem}",
-            "log": "da decisão",
-            "feito": f"do feito de {quem}",
+            "log": "de decidir",
+            "feito": f"de {quem} {cumpre}",
         }
         if passo.tipo in depois_de and any(raia.travas for raia in retrato.raias.values()):
             id = f"coordenador:{passo.tipo}-{passo.de}"
-            texto = f"O coordenador morre depois {depois_de[passo.tipo]}"
+            texto = f"O coordenador (na saga, Pedidos) morre depois {depois_de[passo.tipo]}"
             if len(CENARIOS[cenario].pedidos) > 1:
                 cliente = saga.pedidos[passo.pedido]["cliente"]
                 id += "" if cliente == "ana" else f"-{cliente}"
-                texto += f" ({cliente.capitalize()})"
-            lados = no_2pc(cenario, cair_em=passo.numero), na_saga(cenario, pedidos_cai_apos=evento)
-            yield Escolha(id, f"{texto}; na saga, Pedidos", lados)
+                texto += f", no pedido de {cliente.capitalize()}"
+            titulo = f"Saga: Pedidos morre após {Evento(evento, corpo='').tipo}"
+            com_a_morte = na_saga(cenario, pedidos_cai_apos=evento)._replace(titulo=titulo)
+            lados = no_2pc(cenario, cair_em=passo.numero), com_a_morte
+            yield Escolha(id, texto, lados)

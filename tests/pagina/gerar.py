@@ -151,15 +151,17 @@ def montar_lado(lado: Lado, registros: list[Registro], valores: SemRepeticao) ->
         return valores.guardar([valores.guardar(cartao) for cartao in desenhista.cartoes()])
 
     comeco = guardar_cartoes()
+    # Uma recuperação numera os passos outra vez, e a página só mostra os números de antes dela.
+    volta = next((n for n, r in enumerate(registros) if r.passo.tipo == "reinicio"), len(registros))
     passos = [
         [
             valores.guardar(desenhista.passo(registro)),
-            registro.passo.numero,
+            registro.passo.numero if posicao < volta else 0,
             guardar_cartoes(),
             valores.guardar(registro.linha and trecho(registro.linha)),
             valores.guardar(registro.desfecho and desenhista.veredito(registro.desfecho)),
         ]
-        for registro in registros
+        for posicao, registro in enumerate(registros)
     ]
     return {
         "titulo": lado.titulo,

@@ -15,6 +15,7 @@ from comum.pasta import RAIZ
 from comum.terminal import reais
 from comum.veredito import unidades
 from duas_fases.diagrama import COORDENADOR
+from saga.coreografia import Evento
 from simulacao import loja_2pc, loja_saga
 from simulacao.casos import DE_UM_PEDIDO, DISPUTA
 from simulacao.juiz import Desfecho
@@ -67,7 +68,7 @@ def na_saga(cenario: str, quem_cai: QuemCai | None = None, pedidos_cai_apos: str
     comandos = [f"{programa} --limpar", f"{programa} --cenario {cenario}"]
     if quem_cai:
         comandos[-1] += f" --falha {':'.join(quem_cai)}"
-        comandos.append(f"Depois da queda, digite {quem_cai.quem}")
+        comandos.append(f"(depois da queda, digite {quem_cai.quem})")
     loja = loja_saga.LojaSaga(loja_saga.CODIGO_REAL, CENARIOS[cenario], quem_cai, pedidos_cai_apos)
     return Lado("Saga", loja, [] if pedidos_cai_apos else comandos)
 
@@ -93,6 +94,7 @@ class Desenhista:
         self.clientes = {id: novo["cliente"].capitalize() for id, novo in loja.pedidos.items()}
         self.tem_log = any(registro.passo.tipo == "pergunta" for registro in registros)
         self.fora_do_ar = ""
+        self.compensaram: list[str] = []
         self.extratos: dict[tuple[str, str], list[str]] = {}  # {(raia, id): ["−2 livros"]}
         loja.recomecar(loja.plano, loja.observador)
         self.retrato = retratar(loja)
@@ -104,8 +106,13 @@ class Desenhista:
         self._lancar(passo.pedido, registro.retrato)
         if passo.tipo == "rollback":  # ao contrário de uma compensação, não deixa rastro
             self.extratos.clear()
+        if passo.tipo == "compensacao":
+            self.compensaram.append(passo.de.capitalize())
         self.retrato = registro.retrato
         texto = passo.texto
+        trabalhou = passo.tipo in ("trabalho", "compensacao") and not passo.para
+        if trabalhou and len(self.clientes) == 1:  # dois pedidos num lote dividiriam o COMMIT
+            texto += " + COMMIT"
         if passo.nota and passo.tipo != "sim":  # o que um SIM trava está no cartão
             texto += f"{':' if passo.para else ''} {passo.nota}"
         varios = len(self.clientes) > 1 and passo.pedido
@@ -124,31 +131,41 @@ class Desenhista:
                 "guarda": [self._guarda(nome, id) for id in self.clientes],
                 "detalhe": self._detalhe(nome),
                 "trava": self._travado(nome),
-                "fila": ", ".join(id.partition(":")[2] for id in raia.fila),
+                "fila": _tipos(raia.fila),
                 "fora": nome == self.fora_do_ar,
             }
             yield {campo: valor for campo, valor in cartao.items() if valor}
 
     def veredito(self, desfecho: Desfecho) -> Json:
         """Diz, nas palavras da loja, quem pagou, quem espera e o que está travado."""
-        frases = []
+        sem_venda = desfecho == "bem" and not self.retrato.pacotes
+        titulo = "Terminou sem venda, e as contas fecham" if sem_venda else TITULOS[desfecho]
+        frases = [*self._o_que_houve(), *self._o_que_falta()]
+        return {"tipo": desfecho, "titulo": titulo, "frases": frases}
+
+    def _o_que_houve(self) -> Iterator[str]:
         for id, fim in self.retrato.raias["pedidos"].guarda.items():
             estado, dois_pontos, motivo = fim.partition(":")
             frase = ESTADOS[estado][1].format(self.clientes[id])
-            frases.append(f"{frase}{dois_pontos}{self._com_nomes(motivo)}.")
-        frases.append(dizer_as_contas(self.retrato))
-        travas = [
-            f"{nome.capitalize()} trava {self._travado(nome)}"
-            for nome, raia in self.retrato.raias.items()
-            if raia.travas
-        ]
-        if travas:
-            frases.append(f"{'; '.join(travas)}.")
-        for nome, raia in self.retrato.raias.items():
+            yield f"{frase}{dois_pontos}{self._com_nomes(motivo)}."
+        contas = dizer_as_contas(self.retrato)
+        if self.compensaram:
+            onde = " e em ".join(dict.fromkeys(self.compensaram))
+            contas = f"Houve compensação em {onde}. Somando tudo, {contas[0].lower()}{contas[1:]}"
+        yield contas
+
+    def _o_que_falta(self) -> Iterator[str]:
+        raias = self.retrato.raias
+        em_duvida = [nome for nome, raia in raias.items() if raia.travas]
+        if em_duvida:
+            travas = [f"{self._travado(nome)} (em {nome.capitalize()})" for nome in em_duvida]
+            yield f"Travas: {', '.join(travas)}."
+        if any(self._guarda(COORDENADOR, id) for nome in em_duvida for id in raias[nome].travas):
+            yield "A decisão está no log, e quem prometeu ainda vai cumprir."
+        for nome, raia in raias.items():
             if raia.fila:
-                eventos = ", ".join(id.partition(":")[2] for id in raia.fila)
-                frases.append(f"Na fila de {nome.capitalize()}: {eventos}.")
-        return {"tipo": desfecho, "titulo": TITULOS[desfecho], "frases": frases}
+                fora = ", que está fora do ar" if nome == self.fora_do_ar else ""
+                yield f"Na fila de {nome.capitalize()}{fora}: {_tipos(raia.fila)}."
 
     def _lancar(self, id: str, depois: Retrato) -> None:
         """Põe no extrato do pedido o que mudou na prateleira e no saldo."""
@@ -166,13 +183,19 @@ class Desenhista:
         guarda = self.retrato.raias[raia].guarda[id]
         if raia == "pedidos":
             return [ESTADOS[guarda.partition(":")[0]][0]]
-        if raia == COORDENADOR and not self.tem_log:
+        if raia == COORDENADOR and guarda == "nada":
             return []
+        if id in self.retrato.raias[raia].travas:
+            return ["prometeu"]
         return list(self.extratos.get((raia, id), [guarda]))
 
     def _detalhe(self, raia: str) -> str:
         if raia == COORDENADOR and self.tem_log:
-            return "no log"
+            return (
+                "está no log"
+                if any(self._guarda(raia, id) for id in self.clientes)
+                else "log vazio"
+            )
         if raia == "estoque":
             produto = self._produto("p-1")
             consulta = "SELECT inicial FROM produtos WHERE produto = ?"
@@ -198,6 +221,10 @@ class Desenhista:
         for id, cliente in self.clientes.items():
             texto = texto.replace(id, cliente)
         return texto
+
+
+def _tipos(ids_de_eventos: list[str]) -> str:
+    return ", ".join(Evento(id, corpo="").tipo for id in ids_de_eventos)
 
 
 def _com_sinal(saiu: int, quanto: str) -> str:

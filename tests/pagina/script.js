@@ -84,7 +84,7 @@ function desenharCliente(lado, posicao) {
 
 function desenharCartao(lado, nome, cartao, anterior) {
   const guardas = cartao.guarda.map((itens, posicao) => {
-    const cliente = lado.clientes.length > 1 && desenharCliente(lado, posicao);
+    const cliente = lado.clientes.length > 1 && itens.length && desenharCliente(lado, posicao);
     return criar("p", ["guarda"], cliente, ...itens.map((item) => criar("span", [], item)));
   });
   const mudou = String(cartao.guarda) !== String(anterior.guarda);
@@ -110,7 +110,7 @@ function desenharPasso(lado, passo, atual) {
   });
   const cliente = passo.cliente !== null && desenharCliente(lado, passo.cliente);
   const recusa = passo.tipo === "recusa" && passo.para !== null ? `${SINAIS.recusa} ` : "";
-  const rotulo = criar("p", ["rotulo"], criar("span", ["texto"], cliente, recusa + passo.texto));
+  const rotulo = criar("p", ["rotulo"], criar("span", ["texto"], recusa + passo.texto, cliente));
   const origem = posicaoDa(passo.de);
   if (passo.para === null) {
     const aDireita = origem <= 0.5;
@@ -144,7 +144,7 @@ function desenharCodigo(lado, trecho) {
     criar("p", [numero === trecho.atual && "atual"], `${String(numero).padStart(3)}  ${texto}`),
   );
   const onde = criar("p", ["onde"], trecho?.onde ?? "Este passo não vem de uma linha da loja.");
-  const comandos = valor(lado.comandos).map((comando) => criar("p", ["comando"], `> ${comando}`));
+  const comandos = valor(lado.comandos).map((comando) => criar("p", ["comando"], comando));
   return criar("div", ["codigo"], onde, ...linhas, ...comandos);
 }
 

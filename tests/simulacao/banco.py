@@ -40,11 +40,14 @@ class BancoSimulado(Banco):
         self.escreveu = False  # se a transação aberta tem o que gravar
         self.forcada = True  # se a próxima gravação espera pelo disco
         self.tem_o_que_perder = False  # se há uma gravação depois da última forçada
+        self.sql = sql
+        self.atributos = {*vars(self), "atributos"}  # qualquer outro é uma variável do programa
         sqlite3.Cursor(self).executescript(f"{sql}; BEGIN")
 
     def recomecar(self) -> None:
         """Volta aos dados iniciais."""
         self.desconectar()
+        self._esquecer_as_variaveis()
         self.de_verdade("ROLLBACK")
         self.de_verdade("BEGIN")
         self.de_verdade("SAVEPOINT disco")
@@ -54,6 +57,18 @@ class BancoSimulado(Banco):
         """Esquece a transação e as opções de um programa que terminou."""
         self._desfazer()
         self.forcada = True
+
+    def reabrir(self) -> None:
+        """Faz o que um programa que volta faz: abre outra conexão e roda o SQL das tabelas."""
+        self._esquecer_as_variaveis()
+        temporarias = "SELECT name FROM temp.sqlite_master WHERE type = 'table'"
+        for (tabela,) in self.de_verdade(temporarias).fetchall():
+            self.de_verdade(f'DROP TABLE temp."{tabela}"')
+        executar_comandos(sqlite3.Cursor(self), self.sql)
+
+    def _esquecer_as_variaveis(self) -> None:
+        for nome in vars(self).keys() - self.atributos:
+            delattr(self, nome)
 
     def cortar_energia(self) -> None:
         """Depois de `desconectar`, perde o que não foi forçado ao disco."""

@@ -106,9 +106,9 @@ def _explicar(loja: LojaSimulada, excecao: BaseException) -> str:
     for nivel in reversed(traceback.extract_tb(excecao.__traceback__)):
         if nivel.filename in loja.arquivos_do_aluno():
             return f"{Path(nivel.filename).name}, linha {nivel.lineno}, em {nivel.name}: {erro}"
-    # A loja só confere uma resposta depois que a função termina, e aí ela já saiu da pilha.
+    # Com os parâmetros errados, ou com uma resposta errada, a função do OUVE não está na pilha.
     funcao = getattr(loja.ultima_funcao, "__code__", None)
-    if funcao and isinstance(excecao, ValueError):
+    if funcao and isinstance(excecao, (TypeError, ValueError)):
         onde = f"{Path(funcao.co_filename).name}, linha {funcao.co_firstlineno}"
-        return f"{onde}, na resposta de {funcao.co_name}: {erro}"
+        return f"{onde}, na função {funcao.co_name}: {erro}"
     return erro

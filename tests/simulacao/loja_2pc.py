@@ -166,6 +166,13 @@ class LogSimulado(LogComPassos):
         self._gravar(f"{id} CONFIRMAR")
         self.rede.dar_passo(id, COORDENADOR, "log", "CONFIRMAR", nota="no log")
 
+    def decidiu(self, id: str) -> bool:
+        """Só do código da loja sabemos que, sem uma decisão, ele vai abortar."""
+        if self.loja.codigo.arquivo and not self.loja.no_log(id):
+            self.rede.dar_passo(id, COORDENADOR, "log", "não há decisão gravada")
+            return False
+        return super().decidiu(id)
+
     def forcar(self, linha: str) -> None:
         """Grava um texto qualquer, e isso também é um passo."""
         self._gravar(f"{linha}")

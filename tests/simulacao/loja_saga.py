@@ -128,6 +128,7 @@ class LojaSaga(LojaSimulada):
             self._reiniciar("pedidos")
 
     def _reiniciar(self, nome: str) -> None:
+        self.bancos[nome].reabrir()
         self.servicos[nome] = ServicoSimulado(self, nome)
         self._reconectar(nome)
 
@@ -202,8 +203,10 @@ class ServicoSimulado(Servico):
         """Consulta de verdade e, se acha, faz disso um passo."""
         resposta = super().anotada(causa)
         if resposta:
-            texto = f"acha anotado: {resposta.tipo}"
-            self.loja.dar_passo(Passo(resposta.id_do_pedido, self.nome, "releitura", texto))
+            id, texto = resposta.id_do_pedido, f"acha anotado: {resposta.tipo}"
+            if not str(causa).startswith(f"{id}:"):  # a chave não é o id de um evento deste pedido
+                id, texto = "", f"acha {resposta.id} na chave {causa!r}"
+            self.loja.dar_passo(Passo(id, self.nome, "releitura", texto))
         return resposta
 
 
@@ -245,11 +248,7 @@ class FilaSimulada:
             self.loja.dar_passo(Passo("", self.nome, "problema", "o RabbitMQ recusa a publicação"))
             raise PublicacaoRecusada
         for evento in eventos:
-            if evento.id in self.loja.servicos[self.nome].sem_gravar:
-                raise CodigoReprovado(
-                    f"{self.nome.capitalize()} publicou {evento.tipo} antes do COMMIT. Se ele morre"
-                    " agora, os outros contam com um trabalho que nunca foi gravado."
-                )
+            self._conferir_publicacao(evento)
             self.loja.entregar(evento)
 
     def ack(self, eventos: list[Evento]) -> None:
@@ -264,6 +263,17 @@ class FilaSimulada:
             agiu = evento.id in self.loja.servicos[self.nome].tratados
             texto = "ack" if agiu else "ack, sem agir"
             self.loja.dar_passo(Passo(evento.id_do_pedido, self.nome, "ack", texto))
+
+    def _conferir_publicacao(self, evento: Evento) -> None:
+        publicou = f"{self.nome.capitalize()} publicou {evento.tipo}"
+        dono = EVENTOS[evento.tipo].publicador
+        if dono != self.nome:
+            raise CodigoReprovado(f"{publicou}, que é um evento de {dono.capitalize()}.")
+        if evento.id in self.loja.servicos[self.nome].sem_gravar:
+            raise CodigoReprovado(
+                f"{publicou} antes do COMMIT. Se ele morre agora, os outros contam com um trabalho "
+                "que nunca foi gravado."
+            )
 
     def _talvez_cair(self, quando: str) -> None:
         if self.loja.quem_cai == (self.nome, quando) and not self.loja.ja_voltou:

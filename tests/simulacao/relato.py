@@ -12,7 +12,7 @@ from simulacao.juiz import Historia
 from simulacao.loja import LojaSimulada
 from simulacao.narrador import Registro, Retrato, narrar, retratar
 
-MAX_PASSOS = 40  # de uma história que não termina, bastam o começo e o último passo
+MAX_LINHAS = 60  # só uma história que anda em círculos chega a tanto
 
 
 def contar(historia: Historia) -> str:
@@ -23,6 +23,8 @@ def contar(historia: Historia) -> str:
     for passo, retrato in _sem_repetir(_que_explicam(registros, historia)):
         travadas = [nome for nome, raia in retrato.raias.items() if raia.travas]
         linhas += raias.linhas(passo._replace(texto=legivel(passo.texto)), travadas)
+    if len(linhas) > MAX_LINHAS:
+        linhas[MAX_LINHAS // 2 : -5] = ["(aqui ficam de fora muitos passos)"]
     frases = [*dizer_o_fim(historia.loja), historia.erro]
     return "\n".join(linhas + [textwrap.fill(frase, LARGURA) for frase in frases if frase])
 
@@ -66,7 +68,6 @@ def _sem_repetir(registros: Iterable[Registro]) -> list[tuple[Passo, Retrato]]:
         if outros:
             passo = passo._replace(texto=f"{passo.texto} {len(outros) + 1}×")
         essenciais.append((passo, ultimo.retrato))
-    del essenciais[MAX_PASSOS:-1]
     return essenciais
 
 

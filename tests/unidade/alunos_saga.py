@@ -80,6 +80,10 @@ def anotar_pelo_id_do_pedido(servico, eventos):
     return respostas
 
 
+def devolver_as_perguntas(servico, eventos):
+    return eventos
+
+
 def gravar_sem_transacao(servico, eventos):
     return [agir_uma_vez(servico, evento) for evento in eventos]
 

@@ -49,7 +49,7 @@ RESPOSTAS = {  # a opção certa, a medida, e o que ela dá à esquerda e à dir
     "sem-anotar": ("Nada no 2PC, e R$ 200,00 na saga", centavos_e_pacotes, [(0, 1), (20000, 1)]),
     "bloqueio": ("Só na saga", pacotes_antes_da_volta, [0, 1]),
     "decisao": (
-        "Um cancelado, e o outro concluído",
+        "Nenhum dos dois",
         fim_do_ultimo_pedido,
         ["cancelado", "concluido"],
     ),
