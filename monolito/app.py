@@ -5,7 +5,6 @@ cada pedido passa pelo Two-Phase Commit (2PC), que é a função `conduzir`, em
 duas_fases/coordenador.py.
 """
 
-import os
 import sys
 from argparse import Namespace
 from contextlib import closing
@@ -30,7 +29,7 @@ from duas_fases.diagrama import Diagrama
 from duas_fases.falhas import LogComPassos, ParticipanteNaRede, RedeNoTerminal
 from duas_fases.log import Log
 from duas_fases.participante import PROMESSAS, Negocio, Participante
-from duas_fases.revezamento import Revezamento
+from duas_fases.revezamento import Revezamento, usar_um_nucleo_so
 from duas_fases.travas import TRAVAS
 
 # O negócio de cada participante é um arquivo desta pasta. O coordenador pergunta nesta ordem.
@@ -125,13 +124,6 @@ def ocupar(pasta: Pasta) -> Banco:
         em_uso = Banco(pasta.caminho / EM_USO)
         em_uso.execute("BEGIN EXCLUSIVE")
     return em_uso
-
-
-def usar_um_nucleo_so() -> None:
-    """Só uma thread anda de cada vez, e passar a vez custa muito mais de um núcleo para outro."""
-    if sys.platform == "linux":
-        nucleos = sorted(os.sched_getaffinity(0))
-        os.sched_setaffinity(0, [nucleos[os.getpid() % len(nucleos)]])
 
 
 def participantes_de(bancos: Bancos) -> list[Participante]:

@@ -27,9 +27,7 @@ from servico_pedidos import OUVE, TABELAS, gravar_pedidos
 
 CLIENTES = 40
 LATENCIA = 10  # milissegundos
-SOB_A_TRAVA = (
-    10  # as mensagens do SIM de Estoque até o confirmar dele, os passos de 4 a 8 e 10 a 14
-)
+SOB_A_TRAVA = 10  # as mensagens do SIM de Estoque até o confirmar que chega a ele
 CEP = "01310-100"
 MESMO_PRODUTO = [novo_pedido(f"cliente-{n}", "produto-0", 1, CEP) for n in range(CLIENTES)]
 CADA_UM_O_SEU = [novo_pedido(f"cliente-{n}", f"produto-{n}", 1, CEP) for n in range(CLIENTES)]

@@ -33,8 +33,15 @@ Tipo = Literal[
     "commit",  # este e o seguinte, só nas lojas dos primeiros degraus
     "rollback",
     "problema",  # algo deu errado, mas ninguém caiu
+    "erro",  # o programa terminou com uma exceção
 ]
-SINAIS: dict[Tipo, str] = {"espera": "○", "queda": "×", "problema": "!", "reinicio": "▲"}
+SINAIS: dict[Tipo, str] = {
+    "espera": "○",
+    "queda": "×",
+    "erro": "×",
+    "problema": "!",
+    "reinicio": "▲",
+}
 
 
 class Passo(NamedTuple):
@@ -74,9 +81,9 @@ class Raias:
 
     def linha(self, passo: Passo, travadas: Collection[str] = ()) -> str:
         """Devolve a linha de um passo. travadas: as raias que levam um `█`."""
-        rotulo = abreviar(passo.pedido, MARGEM - 1)
+        rotulo = _so_o_fim(passo.pedido, MARGEM - 1)
         if passo.numero:
-            rotulo = f"{abreviar(passo.pedido, 6):4} {passo.numero:2}"
+            rotulo = f"{_so_o_fim(passo.pedido, 6):4} {passo.numero:2}"
         desenhar = self._seta if passo.para else self._ponto
         return desenhar(self._vazia(rotulo, travadas), passo).rstrip()
 
@@ -120,6 +127,11 @@ class Raias:
         if linha[origem] == "│":
             linha = _sobrepor(linha, origem, "├" if origem < destino else "┤")
         return _ao_lado(linha, esquerda, direita, fora) if fora else linha
+
+
+def _so_o_fim(id: str, largura: int) -> str:
+    """Encurta um id pelo começo, porque ID-1 e ID-2 só diferem no fim."""
+    return id if len(id) <= largura else f"…{id[1 - largura :]}"
 
 
 def _ao_lado(linha: str, esquerda: int, direita: int, texto: str) -> str:

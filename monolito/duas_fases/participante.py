@@ -59,8 +59,7 @@ class Participante:
         if self.promessa(id):  # a pergunta veio de novo, e o voto é o mesmo
             return
         recursos = self.negocio.o_que_trava(pedido)
-        if trava := self.travas.esperar(id, recursos, self.ao_esperar):
-            raise Recusa(f"{trava.recurso} travado por {trava.pedido}, em dúvida")
+        self.esperar_as_travas(id, recursos)
         with transacao(self.banco):
             self.travas.pegar(id, recursos)
             self.negocio.prometer(self.banco, pedido)
@@ -101,6 +100,16 @@ class Participante:
             self.banco.execute("DELETE FROM promessas WHERE pedido = ?", (id,))
             self.travas.soltar(id)
         return pedido
+
+    def esperar_as_travas(self, id: str, recursos: list[str]) -> None:
+        """Só volta com os recursos livres. Levanta Recusa se não adianta esperar por eles."""
+        trava = self.travas.procurar(recursos)
+        if trava and not self.travas.abandonada(trava):
+            self.ao_esperar(id, trava)
+            self.travas.esperar(recursos)
+            trava = self.travas.procurar(recursos)
+        if trava:
+            raise Recusa(f"{trava.recurso} travado por {trava.pedido}, em dúvida")
 
     def ao_esperar(self, id: str, trava: Trava) -> None:
         """É chamado quando o pedido `id` começa a esperar por uma trava. Só o desenho usa isto."""

@@ -5,6 +5,8 @@ os participantes não precisam de mutex, e o mesmo comando dá sempre o mesmo de
 escalonamento cooperativo (cooperative scheduling).
 """
 
+import os
+import sys
 import time
 from collections.abc import Callable, Iterable, Iterator
 from queue import SimpleQueue
@@ -96,7 +98,9 @@ class Revezamento:
         yield from self.prontas
 
     def _passar_a_vez(self) -> None:
-        vez = next(self.podem_andar(), None) or next(iter(self.esperas), None)
+        vez = next(self.podem_andar(), None)
+        if vez is None and self.esperas:  # é um deadlock, e quem desiste é a espera mais antiga
+            vez = list(self.esperas)[0]
         if vez is None:  # era o último pedido
             return
         if vez in self.esperas:
@@ -110,3 +114,10 @@ class Revezamento:
         vez.get()
         if self.erro:
             raise Interrompido
+
+
+def usar_um_nucleo_so() -> None:
+    """Prende o programa a um núcleo, porque passar a vez de um núcleo a outro custa bem mais."""
+    if sys.platform == "linux":
+        nucleos = sorted(os.sched_getaffinity(0))
+        os.sched_setaffinity(0, [nucleos[os.getpid() % len(nucleos)]])  # um qualquer

@@ -6,7 +6,7 @@ outro (Bernstein, Hadzilacos e Goodman, "Concurrency Control and Recovery in Dat
 1987, cap. 3). As travas são gravadas junto com a promessa, então resistem a uma morte.
 """
 
-from collections.abc import Callable
+from functools import lru_cache
 from typing import NamedTuple
 
 from comum.banco import Banco
@@ -31,29 +31,36 @@ class Travas:
         self.banco = banco
         self.revezamento = revezamento
 
-    def esperar(
-        self, id: str, recursos: list[str], ao_esperar: Callable[[str, Trava], None]
-    ) -> Trava | None:
-        """Espera todos os recursos ficarem livres e devolve None. Se não adianta, devolve a trava.
+    def procurar(self, recursos: list[str]) -> Trava | None:
+        """Devolve uma trava que já existe sobre estes recursos, de preferência uma abandonada."""
+        achada = None
+        for recurso in recursos:
+            consulta = "SELECT pedido FROM travas WHERE recurso = ?"
+            if dono := self.banco.execute(consulta, (recurso,)).fetchone():
+                achada = Trava(recurso, dono[0])
+                if self.abandonada(achada):
+                    break
+        return achada
 
-        Só adianta esperar por um pedido a caminho. As travas de um pedido que ninguém mais conduz
-        ficam até uma recuperação. Se vai haver espera, chama antes ao_esperar(id, a trava).
+    def abandonada(self, trava: Trava) -> bool:
+        """Diz se ninguém mais conduz o pedido da trava, que então só sai numa recuperação."""
+        return trava.pedido not in self.revezamento.a_caminho
+
+    def esperar(self, recursos: list[str]) -> None:
+        """Deixa os outros pedidos andarem até estes recursos ficarem livres, ou não adiantar mais.
+
+        Quem espera não segura nenhum deles, porque um pedido pega todos de uma vez.
         """
-        trava = self._obstaculo(recursos)
-        if trava is None or self._abandonada(trava):
-            return trava
-        ao_esperar(id, trava)
-        mudancas_vistas = self.banco.total_changes
+
+        @lru_cache(maxsize=1)  # enquanto o banco não muda, a consulta não precisa ser refeita
+        def consultar(mudancas_no_banco: int) -> Trava | None:
+            return self.procurar(recursos)
 
         def acabou() -> bool:
-            nonlocal trava, mudancas_vistas
-            if self.banco.total_changes != mudancas_vistas:  # senão, não precisa consultar de novo
-                mudancas_vistas = self.banco.total_changes
-                trava = self._obstaculo(recursos)
-            return trava is None or self._abandonada(trava)
+            trava = consultar(self.banco.total_changes)
+            return trava is None or self.abandonada(trava)
 
         self.revezamento.esperar(acabou)
-        return trava
 
     def pegar(self, id: str, recursos: list[str]) -> None:
         """Trava para o pedido `id` todos estes recursos, que precisam estar livres."""
@@ -70,16 +77,3 @@ class Travas:
         for recurso, id in self.banco.execute("SELECT recurso, pedido FROM travas"):
             travados.setdefault(id, []).append(recurso)
         return travados
-
-    def _obstaculo(self, recursos: list[str]) -> Trava | None:
-        """Devolve uma trava que já existe sobre estes recursos, de preferência uma abandonada."""
-        consulta = "SELECT pedido FROM travas WHERE recurso = ?"
-        travas = [
-            Trava(recurso, dono)
-            for recurso in recursos
-            for (dono,) in self.banco.execute(consulta, (recurso,))
-        ]
-        return max(travas, key=self._abandonada) if travas else None
-
-    def _abandonada(self, trava: Trava) -> bool:
-        return trava.pedido not in self.revezamento.a_caminho

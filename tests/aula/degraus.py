@@ -106,6 +106,8 @@ def mostrar_resposta(degrau: Degrau) -> None:
     contada = escolher(degrau, todas)
     dizer(contar(contada))
     morte = morte_de(contada)
+    if contada.loja.excecao and not morte:  # um erro de quem mexeu na função, que já foi dito
+        return
     if not contada.erro:
         dizer("Pode morrer em qualquer linha, e as contas sempre fecham.", "verde")
     elif not morte:
@@ -149,12 +151,14 @@ def morte_de(historia: Historia) -> Registro | None:
 
 
 def linhas_fatais(todas: list[Historia], quem: str) -> str:
-    """Diz em que linhas a morte deste programa dá errado."""
+    """Diz de que linha a que linha estão as mortes deste programa que dão errado."""
     mortes = filter(None, (morte_de(historia) for historia in todas if historia.erro))
-    linhas = {morte.linha.numero for morte in mortes if morte.linha and morte.passo.de == quem}
-    return (
-        f"Linhas em que {quem.capitalize()} não pode morrer: {', '.join(map(str, sorted(linhas)))}"
-    )
+    linhas = [morte.linha.numero for morte in mortes if morte.linha and morte.passo.de == quem]
+    if not linhas:
+        return f"Dá errado se {quem.capitalize()} morre."
+    primeira, ultima = min(linhas), max(linhas)
+    onde = f"na linha {ultima}" if primeira == ultima else f"nas linhas {primeira} a {ultima}"
+    return f"A busca achou mortes de {quem.capitalize()} que dão errado {onde}."
 
 
 def _mortes(loja: LojaSimulada) -> Iterator[Historia]:

@@ -200,9 +200,9 @@ class SemDefesas(LojaSaga):
     """
 
     def __init__(self, funcao: Funcao, caso: Caso, **falhas: Any):
+        chave_do_pedido = r"(?<=pedido TEXT) PRIMARY KEY|,\s*PRIMARY KEY \(pedido, produto\)"
         esquemas = {
-            nome: re.sub(r"PRIMARY KEY( \(.*?\))?", r"\g<0> ON CONFLICT REPLACE", sql)
-            for nome, sql in ESQUEMAS_DA_SAGA.items()
+            nome: re.sub(chave_do_pedido, "", sql) for nome, sql in ESQUEMAS_DA_SAGA.items()
         }
         super().__init__(_codigo_de(funcao), caso, esquemas=esquemas, **falhas)
 

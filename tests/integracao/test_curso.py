@@ -27,7 +27,12 @@ def python(maquina, *argumentos, status=0, entrada=""):
         ("2pc", 5, "Envio aborta sozinho", "Ana pagou R$ 50,00, e nenhum pacote"),
         ("saga", 1, "não há filas", "compensa: estornar"),
         ("saga", 2, "duas vezes.*Pedidos morre, agora termina bem", "pendente para sempre"),
-        ("saga", 3, "duas vezes.*Estoque morre, agora termina bem", "baixou 4 canecas"),
+        (
+            "saga",
+            3,
+            "duas vezes.*Estoque morre, agora termina bem",
+            "baixou 4 canecas, Ana pagou R$ 100,00, e 2 pacotes",
+        ),
         ("saga", 4, "duas vezes.*Estoque morre, agora termina bem", "pendente para sempre"),
         ("saga", 5, "agora termina bem", "p-2 fica cancelado: estoque insuficiente"),
     ],
@@ -41,6 +46,12 @@ def test_cada_degrau_conserta_o_anterior_e_acha_a_sua_historia_sem_o_pika(
     assert re.search(antes_da_aposta, antes, re.S)
     assert achado in depois and "A função mudou" not in depois
     assert cabe_na_tela(antes) and cabe_na_tela(f"{depois}(Enter)")
+
+
+def test_um_erro_de_digitacao_num_degrau_e_dito_sem_a_licao(maquina):
+    maquina.editar("tests/aula/degraus_saga.py", "= estoque.agir(criado)", "= estoque.aja(criado)")
+    tela = python(maquina, "tests/aula/degraus_saga.py", "1")
+    assert re.search(r"degraus_saga.py, linha \d+.*AttributeError.*'aja'$", tela, re.S)
 
 
 @pytest.mark.parametrize("sexto", [degraus_2pc.SEXTO, degraus_saga.SEXTO], ids=["2pc", "saga"])
@@ -147,4 +158,5 @@ def test_o_benchmark_mede_as_duas_lojas(maquina, rabbitmq):
 @pytest.mark.longo
 def test_o_benchmark_nao_mede_uma_loja_errada(maquina):
     maquina.editar("monolito/pagamentos.py", "saldo - :total", "saldo - 1")
-    assert "segundo" not in python(maquina, "tests/desempenho.py", "--pedidos", "20", status=1)
+    (linha,) = python(maquina, "tests/desempenho.py", "--pedidos", "20", status=1).splitlines()
+    assert "o veredito falhou" in linha

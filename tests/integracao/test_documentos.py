@@ -103,12 +103,10 @@ class Leitor:
         self.lancador.digitar(palavra, ate=".")
 
     def procurar(self, esperado):
-        """Espera uma linha aparecer em alguma tela. Sob --passo, vai teclando Enter."""
+        """Espera uma linha aparecer em alguma tela."""
         padrao = ".*".join(map(re.escape, esperado.split("…")))
 
         def apareceu():
-            if self.lancador and "--passo" in self.lancador.args:
-                self.lancador.digitar()
             return any(programa.linhas_com(f"^{padrao}$") for programa in self.desta_vez)
 
         esperar(apareceu, esperado)

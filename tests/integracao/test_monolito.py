@@ -141,6 +141,16 @@ def test_quem_espera_ha_mais_tempo_passa_primeiro(maquina):
     assert sorted(vendidos) == sorted(f"p-{numero}" for numero in range(1, 11))
 
 
+def test_com_muitos_pedidos_a_tela_so_conta(maquina):
+    tela = maquina.rodar(f"{MONOLITO} --pedidos 9 --simultaneos 3")
+    assert "9 de 9 pedidos" in tela and "preparar" not in tela
+
+
+def test_dois_ids_compridos_nao_se_confundem_no_desenho(maquina):
+    tela = maquina.rodar(f"{MONOLITO} --cenario disputa --id black-friday")
+    assert len(set(re.findall(r"^(\S+) +\d+ ", tela, re.M))) == 2
+
+
 def compra(cliente, *produtos):
     itens = [{"produto": produto, "quantidade": 1} for produto in produtos]
     return {"cliente": cliente, "itens": itens, "cep": "01310-100"}
@@ -169,7 +179,7 @@ def test_o_mesmo_id_duas_vezes_e_um_pedido_so(maquina):
     assert maquina.vendas(LOJA) == sucessos(1)
 
 
-def test_com_latencia_cada_uma_das_16_mensagens_demora(maquina):
+def test_latencia_faz_o_pedido_demorar(maquina):
     inicio = time.monotonic()
     maquina.rodar(f"{MONOLITO} --latencia 60")
     assert time.monotonic() - inicio > 16 * 0.060

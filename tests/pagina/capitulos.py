@@ -1,4 +1,4 @@
-"""Os capítulos da página. Toda a prosa dela está aqui, e o resto vem da simulação.
+"""A prosa dos capítulos da página. Os passos, os cartões e os vereditos vêm da simulação.
 
 Depois de editar, rode `python tests/pagina/gerar.py`. Uma linha em branco separa dois parágrafos, e
 **isto** fica em negrito. As legendas aparecem na ordem em que estão escritas. Cada uma leva um lado
@@ -210,7 +210,7 @@ QUEDA = Capitulo(
         Legenda(ESQUERDA, "coordenador", "Pagamentos não responde", """
             Pagamentos grava a promessa e cai. O coordenador espera um prazo (**timeout**) e
             conta o silêncio como NÃO. Isso só é possível na fase 1. Depois da decisão, ele
-            insiste até o participante voltar."""),
+            repete o aviso quando o participante volta."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
             O pedido é cancelado. A promessa e a trava de Pagamentos continuam no disco dele.
             Quem prometeu e não conhece a decisão está **em dúvida**."""),
@@ -298,8 +298,7 @@ BLOQUEIO = Capitulo(
     legendas=[
         Legenda(ESQUERDA, "coordenador", "Coordenador morre", """
             Estoque prometeu e só fala com o coordenador. Os 100 livros ficam travados até ele
-            voltar, e qualquer sistema que precise deles fica parado. Esse é o **bloqueio** do
-            2PC."""),
+            voltar, e ninguém mais pode comprá-los. Esse é o **bloqueio** do 2PC."""),
         Legenda(DIREITA, "pedidos", "Pedidos morre", """
             Na saga, Pedidos morre no mesmo ponto. Os 2 livros de Ana estão reservados, e os
             outros 98 não estão travados."""),
@@ -365,7 +364,7 @@ DISPUTA = Capitulo(
         como se um tivesse vindo depois do outro. Essa garantia é o **isolamento**.
 
         Restam 2 notebooks. Carla pede os dois, mas não tem saldo. Logo atrás dela vem Ana, que
-        também pede os dois e pode pagar. Desta vez, ninguém cai.""",
+        também pede os dois e pode pagar. Nenhum programa cai.""",
     pergunta="Em qual loja Ana leva os notebooks?",
     opcoes=EM_QUAL_LOJA,
     certa="Só no 2PC",

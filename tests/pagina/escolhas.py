@@ -4,11 +4,9 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from comum.opcoes import MOMENTOS, QuemCai
-from comum.raias import passo_de_queda
-from duas_fases.diagrama import COORDENADOR
-from lados import CENARIOS, Lado, na_saga, no_2pc
-from saga.coreografia import EVENTOS, Evento
-from simulacao.loja_saga import LojaSaga
+from comum.raias import Passo, passo_de_queda
+from lados import Lado, na_saga, no_2pc
+from simulacao.loja import LojaSimulada
 from simulacao.narrador import narrar
 
 
@@ -38,36 +36,34 @@ def escolhas(cenario: str) -> Iterator[Escolha]:
 
 
 def _mortes_do_coordenador(cenario: str) -> Iterator[Escolha]:
-    """Só os passos que mudam algo no disco deixam uma situação nova para a recuperação.
+    """Só um passo que muda algo no disco deixa uma situação nova para a recuperação.
 
-    Na saga, morre Pedidos, depois do evento que corresponde ao último voto.
+    Na saga, morre Pedidos, depois do evento que corresponde ao voto mais recente.
     """
-    saga = na_saga(cenario).loja
-    assert isinstance(saga, LojaSaga)
-    narrar(saga)
-    evento = ""
-    for passo, _, retrato, *_ in narrar(no_2pc(cenario).loja):
+    eventos = [r.passo for r in narrar(na_saga(cenario).loja) if r.passo.tipo.startswith("evento")]
+    loja = no_2pc(cenario).loja
+    for passo, _, retrato, *_ in narrar(loja):
         if passo.tipo in ("sim", "recusa"):
-            do_votante = [tipo for tipo, rota in EVENTOS.items() if rota.publicador == passo.de]
-            ids = [f"{passo.pedido}:{tipo}" for tipo in do_votante]
-            evento = next((id for id in ids if id in saga.publicados), evento)
-        quem = passo.de.capitalize()
-        cumpre = (
-            "confirmar" if retrato.raias[COORDENADOR].guarda[passo.pedido] != "nada" else "abortar"
-        )
-        depois_de = {
-            "sim": f"do SIM de {quem}",
-            "log": "de decidir",
-            "feito": f"de {quem} {cumpre}",
-        }
-        if passo.tipo in depois_de and any(raia.travas for raia in retrato.raias.values()):
-            id = f"coordenador:{passo.tipo}-{passo.de}"
-            texto = f"O coordenador (na saga, Pedidos) morre depois {depois_de[passo.tipo]}"
-            if len(CENARIOS[cenario].pedidos) > 1:
-                cliente = saga.pedidos[passo.pedido]["cliente"]
-                id += "" if cliente == "ana" else f"-{cliente}"
-                texto += f", no pedido de {cliente.capitalize()}"
-            titulo = f"Saga: Pedidos morre após {Evento(evento, corpo='').tipo}"
-            com_a_morte = na_saga(cenario, pedidos_cai_apos=evento)._replace(titulo=titulo)
-            lados = no_2pc(cenario, cair_em=passo.numero), com_a_morte
-            yield Escolha(id, texto, lados)
+            do_votante = [e for e in eventos if (e.pedido, e.de) == (passo.pedido, passo.de)]
+            if do_votante:  # na disputa, a saga de Ana não passa de Estoque
+                evento = do_votante[0]
+        ha_promessas = any(raia.travas for raia in retrato.raias.values())
+        if passo.tipo in ("sim", "log", "feito") and ha_promessas:
+            saga = na_saga(cenario, pedidos_cai_apos=f"{evento.pedido}:{evento.texto}")
+            saga = saga._replace(titulo=f"Saga: Pedidos morre após {evento.texto}")
+            lados = no_2pc(cenario, cair_em=passo.numero), saga
+            yield Escolha(*_nomear_a_morte(passo, loja), lados)
+
+
+def _nomear_a_morte(passo: Passo, loja: LojaSimulada) -> tuple[str, str]:
+    """Devolve o id e o texto da morte que vem depois deste passo de uma história que acabou."""
+    quem = passo.de.capitalize()
+    verbo = "confirmar" if loja.no_log(passo.pedido) else "abortar"
+    quando = {"sim": f"do SIM de {quem}", "log": "de decidir", "feito": f"de {quem} {verbo}"}
+    id = f"coordenador:{passo.tipo}-{passo.de}"
+    texto = f"O coordenador morre depois {quando[passo.tipo]}"
+    if len(loja.pedidos) == 1:
+        return id, texto
+    cliente = loja.pedidos[passo.pedido]["cliente"]
+    sufixo = "" if passo.pedido == "p-1" else f"-{cliente}"
+    return id + sufixo, f"{texto}, no pedido de {cliente.capitalize()}"

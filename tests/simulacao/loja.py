@@ -90,7 +90,7 @@ class LojaSimulada(ABC):
         except (CodigoReprovado, Exception, SystemExit) as excecao:
             self.excecao = excecao
             self.enterrar()
-            self.observador.ao_dar_um_passo(Passo("", self.quem, "queda", "termina com um erro"))
+            self.observador.ao_dar_um_passo(Passo("", self.quem, "erro", "termina com um erro"))
 
     # --- o que cada loja faz do seu jeito ---
 

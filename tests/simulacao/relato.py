@@ -1,6 +1,7 @@
 """Conta uma história: as raias, o que houve com os produtos, o dinheiro e o pacote, e o erro."""
 
 import textwrap
+from collections import Counter
 from collections.abc import Iterable, Iterator
 from itertools import groupby
 
@@ -73,9 +74,11 @@ def _sem_repetir(registros: Iterable[Registro]) -> list[tuple[Passo, Retrato]]:
 
 def _que_explicam(registros: list[Registro], historia: Historia) -> Iterator[Registro]:
     """O trabalho e o ack de um serviço só aparecem se podem explicar o que deu errado."""
-    falharam = {r.passo.de for r in registros if r.passo.tipo in ("queda", "problema")}
+    falharam = {r.passo.de for r in registros if r.passo.tipo in ("queda", "problema", "erro")}
     incomuns = ("recebe-de-novo", "releitura", "recusa")
     sairam_da_rotina = {r.passo.de for r in registros if r.passo.tipo in incomuns}
+    trabalhos = Counter(r.passo for r in registros if r.passo.tipo == "trabalho")
+    sairam_da_rotina |= {passo.de for passo, vezes in trabalhos.items() if vezes > 1}
     if historia.erro and not historia.plano.falhas:  # o erro pode ser de qualquer um
         falharam = set(historia.loja.raias)
     so_aparece_em: dict[Tipo, set[str]] = {

@@ -5,13 +5,22 @@ from types import SimpleNamespace
 import pytest
 
 from app import participantes_de
+from comum.pedido import novo_pedido
 from comum.veredito import situacao
-from duas_fases import coordenador
+from duas_fases import coordenador, revezamento
+from duas_fases.falhas import Rede
 from duas_fases.travas import Travas
 from pedidos import criar
 from simulacao import loja_saga
 from simulacao.busca import Falha, Plano
-from simulacao.casos import DISPUTA, SALDO_PARA_UM_SO, TRINTA_CANECAS_CADA, UM_VAI_E_OUTRO_VOLTA
+from simulacao.casos import (
+    DISPUTA,
+    PERTO,
+    SALDO_PARA_UM_SO,
+    TRINTA_CANECAS_CADA,
+    UM_VAI_E_OUTRO_VOLTA,
+    Caso,
+)
 from simulacao.juiz import historias, tentar, terminou_como_em_serie
 from simulacao.loja import Codigo
 from simulacao.loja_2pc import CODIGO_REAL, Loja2PC
@@ -31,9 +40,29 @@ def fins(loja):
 
 @pytest.mark.parametrize("falhas", [1, pytest.param(2, marks=pytest.mark.longo)])
 def test_o_2pc_sempre_termina_como_alguma_ordem_em_serie(falhas):
+    """Sem o silêncio, que deixa uma trava em dúvida e faz o outro pedido levar um NÃO."""
     lojas = [Loja2PC(CODIGO_REAL, caso) for caso in JUNTOS]
     for historia in historias(lojas, falhas, [Falha.ATRASO, Falha.MORTE, Falha.ENERGIA]):
         assert not historia.erro and terminou_como_em_serie(historia.loja), contar(historia)
+
+
+def test_com_um_silencio_as_contas_de_dois_pedidos_juntos_tambem_fecham():
+    for historia in historias([Loja2PC(CODIGO_REAL, caso) for caso in JUNTOS], 1, [Falha.SILENCIO]):
+        assert not historia.erro, contar(historia)
+
+
+@pytest.mark.parametrize(
+    "produtos, mensagens",
+    [(["livro"], 16), (["livro", "caneca"], 16), (["livro", "livro"], 16 + 10)],
+)
+def test_com_latencia_so_a_espera_por_uma_trava_soma_tempo(monkeypatch, produtos, mensagens):
+    pausas = []  # num relógio de mentira, em que cada mensagem leva um segundo
+    relogio = SimpleNamespace(perf_counter=lambda: sum(pausas), sleep=pausas.append)
+    monkeypatch.setattr(revezamento, "time", relogio)
+    monkeypatch.setattr(Rede, "levar_mensagem", lambda rede: rede.revezamento.ceder(1))
+    compras = [novo_pedido(*compra, 1, PERTO) for compra in zip(["ana", "carla"], produtos)]
+    Loja2PC(CODIGO_REAL, Caso(compras, simultaneos=2)).rodar(Plano())
+    assert sum(pausas) == mensagens
 
 
 def test_a_busca_troca_a_vez_dos_pedidos():
