@@ -19,7 +19,7 @@ from mensageria.topologia import declarar
 from saga.coreografia import EVENTOS, Evento
 from saga.validacao import conferir_corpo
 
-LOTE = 200  # quantos eventos, no máximo, um serviço trata de uma vez
+LOTE = 500  # quantos eventos, no máximo, um serviço trata de uma vez
 
 
 class Fila:
