@@ -70,7 +70,7 @@ PROBLEMA = Capitulo(
         compra em duas lojas. Na primeira, os quatro setores dividem um banco. Na segunda, cada
         um tem o seu.""",
     pergunta="Com quatro bancos, quanto Carla paga?",
-    opcoes=["Nada", "R$ 25,00, que o banco devolve", "R$ 25,00, e não recebe nada"],
+    opcoes=["Nada", "R$ 25,00, mas recebe de volta", "R$ 25,00, e não recebe nada"],
     certa="R$ 25,00, e não recebe nada",
     lados=(
         Lado("Um banco só", ComUmBanco(um_commit, CENARIOS["envio-recusado"])),
@@ -145,8 +145,8 @@ SUCESSO = Capitulo(
     ],
     resposta="""
         No 2PC, todos prometem e só depois a compra é gravada. Na saga, cada um grava e avisa o
-        próximo. (Na fase 1, os nossos participantes só conferem. Um banco de verdade já trava
-        e altera os dados, mas segura o COMMIT.)""",
+        próximo. (Aqui, a fase 1 confere, trava e promete. Um banco de verdade também já altera
+        os dados, mas segura o COMMIT.)""",
 )
 
 RECUSA = Capitulo(
@@ -188,7 +188,7 @@ RECUSA = Capitulo(
     ],
     resposta="""
         O saldo termina igual nas duas lojas. Mas a saga cobrou e devolveu, e alguém teve de
-        programar cada compensação. Se uma falha, é repetida até dar certo.""",
+        programar cada compensação. Se ela falhar, é refeita até dar certo.""",
 )
 
 QUEDA = Capitulo(
@@ -209,8 +209,8 @@ QUEDA = Capitulo(
     legendas=[
         Legenda(ESQUERDA, "coordenador", "Pagamentos não responde", """
             Pagamentos grava a promessa e cai. O coordenador espera um prazo (**timeout**) e
-            conta o silêncio como NÃO. Isso só é possível na fase 1. Depois da decisão, ele
-            repete o aviso quando o participante volta."""),
+            conta o silêncio como NÃO. Isso só é possível na fase 1. Na fase 2, ele teria de
+            repetir o aviso mais tarde."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
             O pedido é cancelado. A promessa e a trava de Pagamentos continuam no disco dele.
             Quem prometeu e não conhece a decisão está **em dúvida**."""),
@@ -241,7 +241,7 @@ SEM_ANOTAR = Capitulo(
         ver se isso faz falta, vamos estragar as duas lojas de propósito.
 
         O 2PC fica sem o log, e o coordenador morre depois do primeiro aviso da fase 2, que vai
-        para Envio. A saga fica sem as anotações e sem as chaves únicas das tabelas. Nela,
+        para Envio. A saga fica sem as anotações e sem outra defesa contra uma repetição. Nela,
         Pagamentos cai como no capítulo anterior.""",
     pergunta="Quanto Ana paga pelos livros de R$ 100,00?",
     opcoes=[
@@ -297,8 +297,8 @@ BLOQUEIO = Capitulo(
     ),
     legendas=[
         Legenda(ESQUERDA, "coordenador", "Coordenador morre", """
-            Estoque prometeu e só fala com o coordenador. Os 100 livros ficam travados até ele
-            voltar, e ninguém mais pode comprá-los. Esse é o **bloqueio** do 2PC."""),
+            Estoque prometeu e só fala com o coordenador. Até ele voltar, nem outro programa
+            poderia vender um dos 100 livros travados. Esse é o **bloqueio** do 2PC."""),
         Legenda(DIREITA, "pedidos", "Pedidos morre", """
             Na saga, Pedidos morre no mesmo ponto. Os 2 livros de Ana estão reservados, e os
             outros 98 não estão travados."""),
@@ -377,12 +377,12 @@ DISPUTA = Capitulo(
             Pagamentos recusa Carla, e o pedido dela é abortado. A trava passa para Ana."""),
         Legenda(ESQUERDA, "coordenador", "CONFIRMAR", """
             Ana consegue porque a promessa de Carla nunca tirou nada da prateleira. A trava
-            serve para outra coisa. Sem ela, se as duas pudessem pagar, as duas ouviriam SIM, e
+            evita vender em dobro. Sem ela, se as duas pudessem pagar, as duas ouviriam SIM, e
             faltariam notebooks."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
-            As duas fases dão a atomicidade. O isolamento vem de segurar as travas até o fim
-            (nos livros, **two-phase locking**). O preço é que os pedidos do mesmo produto
-            passam um de cada vez."""),
+            As duas fases dão a atomicidade. O isolamento vem de segurar as travas até o fim (o
+            **two-phase locking** estrito). O preço é que os pedidos do mesmo produto passam um
+            de cada vez."""),
         Legenda(DIREITA, "estoque", "recusa", """
             Na saga, Estoque reserva para Carla sem saber se ela pode pagar. Ana vem logo
             atrás, encontra a prateleira vazia e é recusada."""),
@@ -406,17 +406,17 @@ TITULO_DO_RESUMO = "Qual escolher?"
 COMPARACAO = [
     ("", "2PC", "Saga coreografada"),
     ("Alguém recusa", "quem prometeu aborta", "quem já gravou compensa"),
-    ("Um setor cai", "sem o voto dele, cancela; com o SIM, obedece na volta", "o pedido espera"),
+    ("Um setor cai", "sem voto, o pedido é abortado; com o SIM, a trava fica", "o pedido espera"),
     ("Cai quem iniciou", "as travas ficam até ele voltar", "os outros seguem, sem concluir"),
     ("Dois querem o mesmo", "um espera pelo outro", "um vê o que o outro ainda pode desfazer"),
 ]
 CONSELHO = """
 Se tudo cabe num banco só, use um COMMIT e mais nada.
 
-Escolha o **2PC** se é inaceitável cobrar e depois devolver, e se os bancos são poucos, seus e
-estão na mesma rede, porque cada mensagem lenta prolonga as travas. Escolha a **saga** se os
-passos demoram ou são de equipes diferentes, e se você aceita programar as compensações e o
-isolamento que faltar."""
+Escolha o **2PC** se ninguém pode agir com base numa compra que ainda vai ser desfeita, e se os
+bancos são poucos, seus e estão na mesma rede, porque cada mensagem lenta prolonga as travas.
+Escolha a **saga** se os passos demoram ou são de equipes diferentes, e se você aceita
+programar as compensações e o isolamento que faltar."""
 
 EXPLORE = """
 Escolha um pedido e uma falha e avance. As duas lojas andam juntas. Para começar, faça

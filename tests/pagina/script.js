@@ -268,16 +268,18 @@ function rolarOsDiagramas() {
   }
 }
 
-/** Numa janela pequena, rola a página até o fim do lado que andou ficar à vista. */
+/** Numa janela pequena, rola a página até o lado que andou, de preferência sem cobrir os cartões. */
 function rolarAJanela() {
   const caixa = (elemento) => elemento.getBoundingClientRect();
   const [primeiro, segundo] = porId("lados").children;
   const lado = document.querySelector(".lado.ativo") ?? primeiro;
-  const fim = [...lado.querySelectorAll(".passo, .veredito, .codigo")].at(-1);
-  const ateOFim = caixa(fim).bottom - caixa(porId("controles")).top + 4;
+  const ateOComecoDe = (secao) => caixa(secao).top - caixa(porId("legenda")).height;
+  const ateOFimDe = (seletor) =>
+    caixa([...lado.querySelectorAll(seletor)].at(-1)).bottom - caixa(porId("controles")).top + 4;
+  const paraVerTudo = Math.min(ateOFimDe(".passo, .veredito"), ateOComecoDe(lado));
+  const indispensavel = ateOFimDe(".passo, .veredito h3, .codigo");
   const empilhados = caixa(segundo).top > caixa(primeiro).top;
-  const ateOComeco = empilhados ? caixa(primeiro).top - caixa(porId("legenda")).height : 0;
-  scrollTo(0, Math.max(ateOFim, ateOComeco));
+  scrollTo(0, Math.max(paraVerTudo, indispensavel, empilhados ? ateOComecoDe(primeiro) : 0));
 }
 
 function mostrar() {
