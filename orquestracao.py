@@ -14,6 +14,7 @@ from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
 from queue import SimpleQueue
+from threading import Thread
 
 # Os módulos abaixo estão na pasta dos serviços.
 sys.path.insert(0, str(Path(__file__).resolve().parent / "microsservicos"))
@@ -86,6 +87,7 @@ class Lancador:
         self.digitado: SimpleQueue[str] = SimpleQueue()
         self.parar = False
         self.houve_erro = False
+        self.rabbitmq_respondeu = False
         with pasta.ler(ESQUEMAS) as bancos:
             self.pendentes_no_comeco = pendentes(bancos)
             ultimo = bancos["pedidos"].execute("SELECT ifnull(max(rowid), 0) FROM pedidos")
@@ -101,8 +103,12 @@ class Lancador:
             if self.opcoes.passo or not self.opcoes.ate_concluir:
                 ler_linhas(self.digitado.put, self.ao_acabar_a_entrada)
                 dizer(AJUDA)
-            self.iniciar_todos()
+            self.iniciar("rabbitmq")
+            faltam_os_servicos = True  # antes de o RabbitMQ responder, eles só reclamariam
             while not self.parar and not (self.opcoes.ate_concluir and self.nada_pendente()):
+                if faltam_os_servicos and self.rabbitmq_respondeu:
+                    self.iniciar_servicos()
+                    faltam_os_servicos = False
                 time.sleep(0.05)
                 self.vigiar_processos()
                 while not self.digitado.empty():
@@ -146,7 +152,8 @@ class Lancador:
         if not self.nada_pendente():
             terminar = self.pasta.comando("orquestracao.py", "--sem-pedido", "--ate-concluir")
             dizer(f"Para terminar: {terminar}")
-        if self.vai_cair and self.vai_cair.returncode != MORTO:
+        caiu = self.vai_cair and self.vai_cair.returncode == MORTO
+        if self.opcoes.falha and self.opcoes.falha.quando and not caiu:
             dizer("--falha: ninguém caiu")
         return 0 if sem_erros and not self.houve_erro else 1
 
@@ -159,6 +166,7 @@ class Lancador:
             [sys.executable, *palavras, "--dados", self.pasta.caminho.parent],
             cwd=RAIZ,
             stdin=subprocess.PIPE if com_pipe else None,
+            stdout=subprocess.PIPE if palavras[0] in PROGRAMAS["rabbitmq"] else None,
             bufsize=0,
             close_fds=com_pipe,  # sem o pipe, ele herda o que --arquivo talvez precise ler
             env={**os.environ, "DO_LANCADOR": "sim" if com_pipe else "", "PYTHONUNBUFFERED": "1"},
@@ -177,22 +185,31 @@ class Lancador:
                 palavras += [f"{opcao}={texto}"] if texto.startswith("-") else [opcao, texto]
         return self.executar(*ENVIAR, *palavras, com_pipe=self.opcoes.arquivo is None).wait()
 
-    def iniciar_todos(self) -> None:
-        """Inicia os PROGRAMAS, em ordem. Só nesta primeira vez alguém recebe --falha."""
+    def iniciar_servicos(self) -> None:
+        """Inicia, em ordem, os que você ainda não iniciou. Só nesta vez alguém recebe --falha."""
         quem, quando = self.opcoes.falha or ("", "")
-        for nome in PROGRAMAS:
+        for nome in [nome for nome in SERVICOS if nome not in self.processos]:
             if nome != quem:
                 self.iniciar(nome)
             elif quando:
                 self.iniciar(nome, "--falha", quando)
                 self.vai_cair = self.processos[nome]
-        if quem and not quando:
+        if quem and quem not in self.processos:
             dizer(f"{quem} está fora do ar. Para ele voltar, digite {quem}", "vermelho")
 
     def iniciar(self, nome: str, *opcoes: str) -> None:
         """Inicia um dos PROGRAMAS."""
         passo = ["--passo"] if self.opcoes.passo and nome in SERVICOS else []
         self.processos[nome] = self.executar(*PROGRAMAS[nome], *passo, *opcoes)
+        if nome == "rabbitmq":
+            Thread(target=self.ouvir_o_rabbitmq, args=[self.processos[nome]], daemon=True).start()
+
+    def ouvir_o_rabbitmq(self, processo: subprocess.Popen[bytes]) -> None:
+        """Repete na tela o que rabbitmq.py escreve, e nota quando o RabbitMQ responde."""
+        for linha in processo.stdout or []:
+            dizer(linha.decode().rstrip())
+            if linha.startswith((b"rabbitmq: pronto", b"rabbitmq: usando")):
+                self.rabbitmq_respondeu = True
 
     def matar(self, nome: str) -> None:
         """Mata um dos PROGRAMAS, como o `kill -9`, e espera ele sumir."""

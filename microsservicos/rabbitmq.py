@@ -1,7 +1,7 @@
 """O RabbitMQ da loja: usa o que já responde no endereço dela ou, se nenhum responder, liga um.
 
-Um RabbitMQ ligado aqui nasce vazio e morre junto com o programa. Nenhum pedido se perde com isso,
-porque Pedidos publica de novo os que estão esperando.
+Um RabbitMQ ligado aqui nasce vazio, de propósito, e morre junto com o programa. (Um de verdade
+guardaria as filas.) Nenhum pedido se perde, porque Pedidos publica de novo os que estão esperando.
 """
 
 import sys

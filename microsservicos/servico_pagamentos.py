@@ -15,8 +15,12 @@ TABELAS = """
 CREATE TABLE IF NOT EXISTS clientes (
     cliente TEXT PRIMARY KEY, inicial INTEGER NOT NULL,
     saldo INTEGER NOT NULL CHECK (saldo >= 0));
-CREATE TABLE IF NOT EXISTS cobrancas (
-    pedido TEXT PRIMARY KEY, cliente TEXT NOT NULL, total INTEGER NOT NULL);
+CREATE TABLE IF NOT EXISTS lancamentos (  -- tipo: cobranca ou estorno; nenhuma linha é apagada
+    pedido TEXT, tipo TEXT, cliente TEXT NOT NULL, total INTEGER NOT NULL,
+    PRIMARY KEY (pedido, tipo));
+CREATE VIEW IF NOT EXISTS cobrancas AS  -- as que não foram estornadas
+    SELECT pedido, cliente, total FROM lancamentos c WHERE tipo = 'cobranca' AND NOT EXISTS (
+        SELECT 1 FROM lancamentos WHERE tipo = 'estorno' AND pedido = c.pedido AND total = c.total);
 INSERT OR IGNORE INTO clientes VALUES
     ('ana', 1000000, 1000000), ('bruno', 10000, 10000), ('carla', 100000, 100000);
 """
@@ -31,17 +35,17 @@ def cobrar(banco: Banco, pedido: Pedido) -> Evento:
     if cliente[0] < pedido["total"]:
         return novo_evento("pagamento.recusado", pedido, motivo="saldo insuficiente")
     banco.execute("UPDATE clientes SET saldo = saldo - :total WHERE cliente = :cliente", pedido)
-    banco.execute("INSERT INTO cobrancas VALUES (:id, :cliente, :total)", pedido)
+    banco.execute("INSERT INTO lancamentos VALUES (:id, 'cobranca', :cliente, :total)", pedido)
     return novo_evento("pagamento.aprovado", pedido)
 
 
 def estornar(banco: Banco, pedido: Pedido) -> Evento:
-    """Compensa `cobrar`: soma ao saldo o que este pedido pagou, se é que pagou algo."""
-    consulta = "SELECT total, cliente FROM cobrancas WHERE pedido = :id"
-    cobranca = banco.execute(consulta, pedido).fetchone()
-    if cobranca:
-        banco.execute("UPDATE clientes SET saldo = saldo + ? WHERE cliente = ?", cobranca)
-    banco.execute("DELETE FROM cobrancas WHERE pedido = :id", pedido)
+    """Compensa `cobrar`: devolve o que este pedido pagou, se é que pagou, e lança o estorno."""
+    consulta = "SELECT cliente, total FROM cobrancas WHERE pedido = :id"
+    for cliente, total in banco.execute(consulta, pedido).fetchall():
+        banco.execute("UPDATE clientes SET saldo = saldo + ? WHERE cliente = ?", (total, cliente))
+        estorno = (pedido["id"], "estorno", cliente, total)
+        banco.execute("INSERT INTO lancamentos VALUES (?, ?, ?, ?)", estorno)
     return novo_evento("pagamento.estornado", pedido)
 
 

@@ -29,7 +29,7 @@ from duas_fases.diagrama import Diagrama
 from duas_fases.falhas import LogComPassos, ParticipanteNaRede, RedeNoTerminal
 from duas_fases.log import Log
 from duas_fases.participante import PROMESSAS, Negocio, Participante
-from duas_fases.revezamento import Revezamento, usar_um_nucleo_so
+from duas_fases.revezamento import Revezamento
 from duas_fases.travas import TRAVAS
 
 # O negócio de cada participante é um arquivo desta pasta. O coordenador pergunta nesta ordem.
@@ -61,6 +61,7 @@ def main() -> int:
     else:
         pedidos_novos = [] if opcoes.recuperar else ler_pedidos(opcoes)
         with closing(ocupar(pasta)):
+            conferir_o_log(pasta)
             return atender(pedidos_novos, pasta, opcoes)
     return 0
 
@@ -74,8 +75,6 @@ def atender(pedidos_novos: list[PedidoNovo], pasta: Pasta, opcoes: Namespace) ->
     rede = RedeNoTerminal(opcoes, diagrama, pasta.comando(PROGRAMA, "--recuperar"))
     participantes = [ParticipanteNaRede(quem, rede) for quem in participantes_de(bancos)]
     log = LogComPassos(pasta.caminho / LOG, rede)
-    if duvidas_de(bancos) and not log.caminho.exists():  # sem ele, nada pode ser presumido
-        sair_com_erro(f"há promessas, e o log sumiu. Devolva {log.caminho}. {pasta.como_recomecar}")
     log.abrir()
 
     if rede.fora_do_ar:
@@ -108,8 +107,6 @@ def conduzir_pedidos(
         if rede.sem_desenho:
             mostrar_progresso(next(terminados), len(por_id))
 
-    if simultaneos > 1:
-        usar_um_nucleo_so()
     a_conduzir = (pedidos.criar(id, pedido_novo) for id, pedido_novo in por_id.items())
     rede.revezamento.conduzir_todos(a_conduzir, conduzir_um, simultaneos)
 
@@ -124,6 +121,19 @@ def ocupar(pasta: Pasta) -> Banco:
         em_uso = Banco(pasta.caminho / EM_USO)
         em_uso.execute("BEGIN EXCLUSIVE")
     return em_uso
+
+
+def conferir_o_log(pasta: Pasta) -> None:
+    """Encerra o programa se o log e os bancos não combinam, porque aí nada pode ser presumido."""
+    log = Log(pasta.caminho / LOG)
+    with pasta.ler(ESQUEMAS, esperar=True) as bancos:
+        ha_promessas = bool(duvidas_de(bancos))
+        ha_pedidos = bool(bancos["pedidos"].execute("SELECT 1 FROM pedidos LIMIT 1").fetchall())
+    ha_log = log.caminho.exists()
+    if ha_promessas and not ha_log:
+        sair_com_erro(f"há promessas, e o log sumiu. Devolva {log.caminho}. {pasta.como_recomecar}")
+    if ha_log and not ha_pedidos and log.decidiu_algum():  # o p-1 antigo decidiria pelo novo
+        sair_com_erro(f"o log tem decisões, mas os pedidos delas sumiram. {pasta.como_recomecar}")
 
 
 def participantes_de(bancos: Bancos) -> list[Participante]:

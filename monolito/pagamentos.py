@@ -16,8 +16,12 @@ TABELAS = """
 CREATE TABLE IF NOT EXISTS clientes (
     cliente TEXT PRIMARY KEY, inicial INTEGER NOT NULL,
     saldo INTEGER NOT NULL CHECK (saldo >= 0));
-CREATE TABLE IF NOT EXISTS cobrancas (
-    pedido TEXT PRIMARY KEY, cliente TEXT NOT NULL, total INTEGER NOT NULL);
+CREATE TABLE IF NOT EXISTS lancamentos (  -- tipo: cobranca ou estorno; nenhuma linha é apagada
+    pedido TEXT, tipo TEXT, cliente TEXT NOT NULL, total INTEGER NOT NULL,
+    PRIMARY KEY (pedido, tipo));
+CREATE VIEW IF NOT EXISTS cobrancas AS  -- as que não foram estornadas
+    SELECT pedido, cliente, total FROM lancamentos c WHERE tipo = 'cobranca' AND NOT EXISTS (
+        SELECT 1 FROM lancamentos WHERE tipo = 'estorno' AND pedido = c.pedido AND total = c.total);
 INSERT OR IGNORE INTO clientes VALUES
     ('ana', 1000000, 1000000), ('bruno', 10000, 10000), ('carla', 100000, 100000);
 """
@@ -39,9 +43,9 @@ def prometer(banco: Banco, pedido: Pedido) -> None:
 
 
 def cumprir(banco: Banco, pedido: Pedido) -> None:
-    """Tira do saldo o total, em centavos, e anota a cobrança."""
+    """Tira do saldo o total, em centavos, e lança a cobrança."""
     banco.execute("UPDATE clientes SET saldo = saldo - :total WHERE cliente = :cliente", pedido)
-    banco.execute("INSERT INTO cobrancas VALUES (:id, :cliente, :total)", pedido)
+    banco.execute("INSERT INTO lancamentos VALUES (:id, 'cobranca', :cliente, :total)", pedido)
 
 
 def desfazer(banco: Banco, pedido: Pedido, motivo: str) -> None:

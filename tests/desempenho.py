@@ -10,7 +10,9 @@ from argparse import ArgumentParser
 from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
+from statistics import median
 from tempfile import TemporaryDirectory
+from timeit import repeat
 from urllib.parse import urlsplit
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[1] / "microsservicos"))
@@ -27,36 +29,71 @@ from servico_pedidos import OUVE, TABELAS, gravar_pedidos
 
 CLIENTES = 40
 LATENCIA = 10  # milissegundos
-SOB_A_TRAVA = 10  # as mensagens do SIM de Estoque até o confirmar que chega a ele
+GRAVACOES = 9  # as forçadas de um pedido no 2PC: 2n + 1, com n = 4 participantes
 CEP = "01310-100"
 MESMO_PRODUTO = [novo_pedido(f"cliente-{n}", "produto-0", 1, CEP) for n in range(CLIENTES)]
 CADA_UM_O_SEU = [novo_pedido(f"cliente-{n}", f"produto-{n}", 1, CEP) for n in range(CLIENTES)]
+ESTOQUE_POR_ULTIMO = """-c "import sys; sys.path.insert(0, 'monolito'); import app
+app.PARTICIPANTES['estoque'] = app.PARTICIPANTES.pop('estoque')
+sys.exit(app.main())" """
 
 
 def main() -> None:
-    """Faz as seis medidas e só as mostra se todos os vereditos deram certo."""
+    """Acha ou liga um RabbitMQ e mostra cada medida assim que a tem."""
     configurar_terminal()
     parser = ArgumentParser(description=__doc__)
-    ajuda = "quantos pedidos na medida sem atraso; o padrão é 4000"
-    parser.add_argument("--pedidos", metavar="N", type=inteiro(1), default=4000, help=ajuda)
-    muitos = [novo_pedido(*CENARIOS["sucesso"][0])] * parser.parse_args().pedidos
+    ajuda = "mede também quantos pedidos por segundo cada loja faz, com N pedidos e sem atraso"
+    parser.add_argument("--pedidos", metavar="N", type=inteiro(1), help=ajuda)
+    quantos = parser.parse_args().pedidos
     url = variavel("RABBITMQ_URL") or URL_PADRAO
     url_lenta = atrasar(url)
     os.environ["LOJA"] = ""  # cada medida é uma loja nova
-    lento = f"--simultaneos {CLIENTES} --latencia {LATENCIA}"
     with TemporaryDirectory(ignore_cleanup_errors=True) as pasta, Maquina(Path(pasta)) as maquina:
-        do_2pc = [
-            medir_2pc(maquina, MESMO_PRODUTO, lento),
-            medir_2pc(maquina, CADA_UM_O_SEU, lento),
-            medir_2pc(maquina, muitos, ""),
-        ]
-        maquina.iniciar(RABBITMQ, ate="pronto|usando o que responde")
-        da_saga = [
-            medir_saga(maquina, MESMO_PRODUTO, url_lenta),
-            medir_saga(maquina, CADA_UM_O_SEU, url_lenta),
-            medir_saga(maquina, muitos, url),
-        ]
-    mostrar(do_2pc, da_saga, len(muitos))
+        exigir_o_rabbitmq(maquina)
+        medir_a_espera(maquina, url_lenta)
+        if quantos:
+            medir_a_vazao(maquina, url, quantos)
+
+
+def exigir_o_rabbitmq(maquina: Maquina) -> None:
+    """Inicia rabbitmq.py. Se ele não acha nem liga um, encerra este programa com o motivo dele."""
+    rabbitmq = maquina.iniciar(RABBITMQ)
+    desfechos = "pronto|usando o que|esperando"
+    esperar(lambda: rabbitmq.linhas_com(desfechos) or rabbitmq.poll(), "o RabbitMQ")
+    if not rabbitmq.linhas_com("pronto|usando o que"):
+        sair_com_erro(rabbitmq.tela.splitlines()[-1])
+
+
+def medir_a_espera(maquina: Maquina, url_lenta: str) -> None:
+    """Mostra quanto os CLIENTES esperam em cada caso e, ao lado, a conta que explica isso."""
+    dizer(f"{CLIENTES} clientes chegam juntos, e cada mensagem leva {LATENCIA} ms. Até o último:")
+    dizer(f"{'medido':>38}  pedidos × mensagens sob a trava × tempo")
+    opcoes = f"--simultaneos {CLIENTES} --latencia {LATENCIA}"
+    # A trava dura do SIM de Estoque ao confirmar que chega a ele.
+    for caso, programa, pedidos, pela_mesma_trava, mensagens in [
+        ("o mesmo produto", MONOLITO, MESMO_PRODUTO, CLIENTES, 10),
+        ("idem, Estoque por último", ESTOQUE_POR_ULTIMO, MESMO_PRODUTO, CLIENTES, 2),
+        ("cada um o seu", MONOLITO, CADA_UM_O_SEU, 1, 10),
+    ]:
+        segundos = medir_2pc(maquina, f"{programa} {opcoes}", pedidos)
+        total = com_virgula(pela_mesma_trava * mensagens * LATENCIA / 1000)
+        conta = f"{pela_mesma_trava:2} × {mensagens:2} × {LATENCIA} ms = {total} s"
+        dizer(f"  2PC  {caso:24}{com_virgula(segundos):>5} s  {conta}")
+    for caso, pedidos in [("o mesmo produto", MESMO_PRODUTO), ("cada um o seu", CADA_UM_O_SEU)]:
+        segundos = medir_saga(maquina, pedidos, url_lenta)
+        dizer(f"  saga {caso:24}{com_virgula(segundos):>5} s  nenhuma mensagem sob uma trava")
+    gravacoes, uma = CLIENTES * GRAVACOES, medir_o_disco(maquina.pasta)
+    conta = f"{com_virgula(uma * 1000)} ms = {com_virgula(gravacoes * uma)} s"
+    dizer(f"O 2PC também espera este disco: {gravacoes} gravações forçadas × {conta}.")
+    dizer("A saga trabalha em lotes, e os pedidos de um lote dividem uma gravação.")
+
+
+def medir_a_vazao(maquina: Maquina, url: str, quantos: int) -> None:
+    """Mostra quantos pedidos do cenário sucesso cada loja conclui por segundo."""
+    pedidos = [novo_pedido(*CENARIOS["sucesso"][0])] * quantos
+    dizer(f"{quantos} pedidos, sem atraso (o 2PC faz um de cada vez, e a saga, em lotes):")
+    dizer(f"  2PC  {quantos / medir_2pc(maquina, MONOLITO, pedidos):6.0f} pedidos por segundo")
+    dizer(f"  saga {quantos / medir_saga(maquina, pedidos, url):6.0f} pedidos por segundo")
 
 
 def atrasar(url: str) -> str:
@@ -70,12 +107,12 @@ def atrasar(url: str) -> str:
     return partes._replace(netloc=f"{usuario}{arroba}127.0.0.1:{porta}").geturl()
 
 
-def medir_2pc(maquina: Maquina, pedidos: list[PedidoNovo], opcoes: str) -> float:
+def medir_2pc(maquina: Maquina, comando: str, pedidos: list[PedidoNovo]) -> float:
     """Devolve os segundos que o monolito leva do fim da recuperação ao último pedido."""
     abastecer(maquina, MONOLITO, "monolito")
     arquivo = maquina.pasta / "pedidos.txt"
     arquivo.write_text(em_linhas(*pedidos), "utf-8")
-    monolito = maquina.iniciar(f'{MONOLITO} --arquivo "{arquivo.as_posix()}" {opcoes}')
+    monolito = maquina.iniciar(f'{comando} --arquivo "{arquivo.as_posix()}"')
     inicio = instante(lambda: "Recuperação" in monolito.tela)
     fim = instante(lambda: monolito.linhas_com("pedidos$|Veredito|Error"), PRAZO + len(pedidos))
     conferir(maquina, monolito, "monolito", len(pedidos))
@@ -103,6 +140,17 @@ def medir_saga(maquina: Maquina, pedidos: list[PedidoNovo], url: str) -> float:
     return fim - inicio
 
 
+def medir_o_disco(pasta: Path) -> float:
+    """Devolve os segundos que uma gravação forçada costuma levar nesta pasta."""
+    with open(pasta / "disco", "wb", buffering=0) as arquivo:
+
+        def forcar() -> None:
+            arquivo.write(b"p-1 CONFIRMAR\n")
+            os.fsync(arquivo.fileno())
+
+        return median(repeat(forcar, repeat=50, number=1))
+
+
 def abastecer(maquina: Maquina, programa: str, loja: str) -> None:
     """Começa uma pasta de dados nova, com mais CLIENTES clientes e um produto para cada um."""
     maquina.dados = maquina.pasta / f"dados-{len(maquina.programas)}"
@@ -120,26 +168,20 @@ def instante(condicao: Callable[[], object], prazo: float = PRAZO) -> float:
 
 
 def conferir(maquina: Maquina, programa: Programa, loja: str, pedidos: int) -> None:
-    """Espera o veredito. Se a loja errou, encerra este programa sem mostrar nenhuma medida."""
+    """Espera o veredito. Se a loja errou, encerra este programa sem mostrar a medida."""
     programa.esperar_linha("^Veredito")
     fins = list(maquina.fins(loja).values())
     if not programa.linhas_com("término: tudo certo") or fins != ["concluido"] * pedidos:
         sys.exit("o veredito falhou ou nem todos os pedidos foram concluídos, então não há medida")
 
 
-def mostrar(do_2pc: list[float], da_saga: list[float], pedidos: int) -> None:
-    """Escreve a tabela. Cada lista tem os segundos das três medidas de uma loja."""
-    dizer(f"{CLIENTES} clientes chegam juntos, e cada mensagem leva {LATENCIA} ms. Até o último:")
-    dizer(f"{'':20}{'2PC':>8}{'saga':>8}   pedidos × mensagens sob a trava × tempo")
-    casos = {"o mesmo produto": CLIENTES, "cada um o seu": 1}  # quantos passam pela mesma trava
-    for (caso, na_trava), no_2pc, na_saga in zip(casos.items(), do_2pc, da_saga):
-        total = na_trava * SOB_A_TRAVA * LATENCIA / 1000
-        conta = f"{na_trava:2} × {SOB_A_TRAVA} × {LATENCIA} ms = {total:.2f} s, no 2PC"
-        dizer(f"  {caso:18}{no_2pc:6.2f} s{na_saga:6.2f} s   {conta}".replace(".", ","))
-    dizer(f"{pedidos} pedidos, sem atraso (o 2PC faz um de cada vez, e a saga, em lotes):")
-    for nome, (*_, segundos) in {"2PC": do_2pc, "saga": da_saga}.items():
-        dizer(f"  {nome:4} {pedidos / segundos:6.0f} pedidos por segundo")
+def com_virgula(numero: float) -> str:
+    """Devolve o número com duas casas, como "4,50"."""
+    return f"{numero:.2f}".replace(".", ",")
 
 
 if __name__ == "__main__":
-    main()
+    try:
+        main()
+    except KeyboardInterrupt:  # os programas já foram mortos, no fim do `with`
+        sys.exit(130)

@@ -108,8 +108,9 @@ class Maquina:
         self.ambiente.pop("PYTHONDONTWRITEBYTECODE", None)  # cada um compilaria tudo outra vez
 
     def __enter__(self) -> "Maquina":
-        # O botão de parar de um editor manda um SIGTERM, que sem isto pularia o fim do `with`.
-        signal.signal(signal.SIGTERM, signal.default_int_handler)
+        # Sem isto, um Ctrl-C ou o botão de parar de um editor pulariam o fim do `with`.
+        for sinal in (signal.SIGINT, signal.SIGTERM):
+            signal.signal(sinal, signal.default_int_handler)
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -228,6 +229,12 @@ class Maquina:
 def sucessos(quantos: int) -> tuple[int, int, int]:
     """Devolve o que `Maquina.vendas` deve dizer depois de tantos pedidos do cenário sucesso."""
     return 2 * quantos, 10000 * quantos, quantos
+
+
+def compra(cliente: str = "ana", **quantidades: int) -> dict[str, object]:
+    """Devolve um pedido que Envio entrega, como compra("ana", livro=2, caneca=1)."""
+    itens = [{"produto": produto, "quantidade": n} for produto, n in quantidades.items()]
+    return {"cliente": cliente, "itens": itens, "cep": "01310-100"}
 
 
 def em_linhas(*pedidos: object) -> str:

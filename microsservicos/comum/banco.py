@@ -1,8 +1,7 @@
 """As transações do SQLite. Cada uma grava num arquivo só, e é por isso que há protocolos.
 
-Uma gravação forçada só termina quando já está no disco. Uma gravação comum também resiste à morte
-do programa, mas pode sumir numa queda de energia, até que uma forçada, no mesmo arquivo, leve as
-duas ao disco (manual do SQLite, "Write-Ahead Logging" e "PRAGMA synchronous").
+Toda gravação é forçada (forced write), ou seja, o COMMIT só termina quando ela já está no disco.
+Quem liga isso é `Pasta.abrir`, em pasta.py (manual do SQLite, "PRAGMA synchronous").
 """
 
 import sqlite3
@@ -22,12 +21,11 @@ SO_TRANSACAO = (
 
 
 @contextmanager
-def transacao(banco: "Banco", forcada: bool = True) -> Iterator[None]:
+def transacao(banco: "Banco") -> Iterator[None]:
     """Em `with transacao(banco):`, grava o bloco inteiro ou, se houver uma exceção, não grava nada.
 
-    forcada: se o COMMIT espera pelo disco. Uma transação não pode ficar dentro de outra.
+    Uma transação não pode ficar dentro de outra.
     """
-    banco.execute(f"PRAGMA synchronous = {'FULL' if forcada else 'NORMAL'}")
     banco.insistir("BEGIN IMMEDIATE")  # daqui até o fim, nenhum outro programa grava neste banco
     try:
         yield

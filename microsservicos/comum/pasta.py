@@ -55,6 +55,7 @@ class Pasta:
             banco = Banco(arquivo)
             banco.insistir("PRAGMA page_size = 1024")  # bytes; cada COMMIT grava páginas inteiras
             banco.insistir("PRAGMA journal_mode = WAL")
+            banco.insistir("PRAGMA synchronous = FULL")  # todo COMMIT espera pelo disco
             banco.insistir("BEGIN IMMEDIATE")
         versao = zlib.crc32(sql.encode()) // 2  # o SQLite guarda um número de 31 bits no arquivo
         if _versao(banco) in (0, versao):

@@ -141,7 +141,11 @@ def _erros_na_parte(bancos: Bancos, nome: str, duvidas: Duvidas) -> Iterator[tup
 def partes_de(bancos: Bancos, id: str) -> dict[str, str]:
     """Devolve {nome do banco: o que ele guarda deste pedido}, como {"estoque": "2 livros"}."""
     nomes = [nome for nome in PARTES if nome in bancos]
-    return {nome: _guardado(bancos, nome, so_de=id).get(id, "nada") for nome in nomes}
+    partes = {nome: _guardado(bancos, nome, so_de=id).get(id, "nada") for nome in nomes}
+    consulta = "SELECT total FROM lancamentos WHERE pedido = ? AND tipo = 'estorno'"
+    if estorno := bancos["pagamentos"].execute(consulta, (id,)).fetchone():
+        partes["pagamentos"] = f"cobrou e estornou {reais(estorno[0])}"
+    return partes
 
 
 def _guardado(bancos: Bancos, nome: str, so_de: str = "") -> dict[str, str]:
@@ -156,7 +160,8 @@ def _guardado(bancos: Bancos, nome: str, so_de: str = "") -> dict[str, str]:
 
 
 def _juntar(textos: Iterable[str]) -> str:
-    return ", ".join(sorted(textos))
+    vezes = sorted(Counter(textos).items())
+    return ", ".join(texto if n == 1 else f"{texto} ({n} vezes)" for texto, n in vezes)
 
 
 def _linhas(banco: Banco, consulta: str, **valores: str) -> sqlite3.Cursor:

@@ -71,7 +71,7 @@ def ligar_no(endereco: URLParameters) -> subprocess.Popen[bytes]:
     usuario = endereco.credentials
     assert isinstance(usuario, PlainCredentials)
     senha = "guest" if usuario.password == "guest" else "em RABBITMQ_URL"
-    dizer(f"rabbitmq: ligando um em {ip}:{endereco.port}. A página dele:")
+    dizer(f"rabbitmq: ligando um em {ip}:{endereco.port}, o que demora um pouco. A página dele:")
     dizer(f"  http://localhost:{porta_da_pagina} (usuário {usuario.username}, senha {senha})")
     configuracao = f"""
         listeners.tcp.local = {ip}:{endereco.port}

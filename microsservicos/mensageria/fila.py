@@ -1,7 +1,7 @@
 """Como um serviço usa o RabbitMQ: publicar, receber e dar o ack.
 
-As chamadas ao pika são as dos tutoriais do RabbitMQ. O pika cuida da conexão em outra thread, que
-chama `_ao_chegar` a cada mensagem.
+Os tutoriais do RabbitMQ usam a BlockingConnection do pika. Nós usamos a Connection, que roda em
+outra thread, que chama `_ao_chegar` a cada mensagem.
 """
 
 import json
@@ -81,7 +81,7 @@ class Fila:
     def _ao_chegar(
         self, canal: Channel, entrega: Basic.Deliver, propriedades: BasicProperties, corpo: bytes
     ) -> None:
-        """Guarda a mensagem para `receber` ou, se o serviço não a entende, manda para as mortas."""
+        """Guarda a mensagem para `receber` ou, se o serviço não a entende, a rejeita."""
         assert entrega.delivery_tag  # toda entrega tem um número
         tipo = str(propriedades.type or entrega.routing_key)
         try:

@@ -1,4 +1,4 @@
-"""A SAGA coreografada, sem nada do RabbitMQ. Leia nesta ordem:
+"""A SAGA coreografada, sem a biblioteca pika. Leia nesta ordem:
 
 coreografia.py   a tabela dos eventos: quem publica e quem ouve cada um
 servico.py       o que todo serviço faz: receber, gravar, publicar, ack

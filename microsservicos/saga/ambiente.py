@@ -6,6 +6,7 @@ que um banco novo nunca receba um evento antigo.
 
 import os
 import re
+import sys
 import threading
 from collections.abc import Mapping
 from contextlib import closing
@@ -57,7 +58,7 @@ def abrir_servico(nome: str, tabelas: str, ouve: Mapping[str, Tratador], pasta: 
     try:
         conferir_servico(nome, ouve)
     except ValueError as erro:
-        sair_com_erro(str(erro))
+        sair_com_erro(f"{Path(sys.argv[0]).name}, que inicia o serviço {nome!r}: {erro}")
     nome_da_loja(pasta)  # uma pasta nova ganha o nome antes de ganhar um banco
     return Servico(nome, ouve, pasta.abrir(f"{nome}.db", tabelas + RESPOSTAS))
 

@@ -73,7 +73,7 @@ def conferir_servico(nome: str, ouve: Collection[str]) -> None:
     entregues = [tipo for tipo, rota in EVENTOS.items() if nome in rota.ouvintes]
     for tipo in entregues:
         if tipo not in ouve:
-            raise ValueError(f"falta {tipo} no OUVE de servico_{nome}.py, que o ouve {NA_TABELA}")
+            raise ValueError(f"falta {tipo} no OUVE, e {nome!r} o ouve {NA_TABELA}")
     for tipo in ouve:
         if tipo not in entregues:
-            raise ValueError(f"{tipo} está no OUVE de servico_{nome}.py, mas não {NA_TABELA}")
+            raise ValueError(f"{tipo} está no OUVE, mas {nome!r} não o ouve {NA_TABELA}")

@@ -1,12 +1,15 @@
 """O log do coordenador: um texto com uma linha para cada pedido confirmado.
 
-Nenhuma linha é apagada. Depois de uma queda de energia, uma promessa já cumprida pode reaparecer, e
-a recuperação vai perguntar por ela outra vez.
+Nos livros, o coordenador esquece um pedido depois de ouvir o `feito` de todos. O nosso não apaga
+nada nem conta quem respondeu, porque a recuperação pergunta aos participantes o que ficou faltando.
 """
 
 import os
+import re
 from codecs import BOM_UTF8
 from pathlib import Path
+
+from comum.pedido import ID
 
 
 class Log:
@@ -34,6 +37,10 @@ class Log:
     def decidiu(self, id: str) -> bool:
         """Procura a linha "ID CONFIRMAR". Um pedido abortado não aparece no log."""
         return f"{id} CONFIRMAR" in self.linhas()
+
+    def decidiu_algum(self) -> bool:
+        """Diz se o log tem a decisão de algum pedido."""
+        return any(re.fullmatch(f"{ID.pattern} CONFIRMAR", linha) for linha in self.linhas())
 
     def forcar(self, linha: str) -> None:
         """Escreve a linha e espera ela chegar ao disco, a salvo de uma queda de energia."""

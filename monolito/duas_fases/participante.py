@@ -65,20 +65,19 @@ class Participante:
             self.negocio.prometer(self.banco, pedido)
             self.banco.execute("INSERT INTO promessas VALUES (?, ?)", (id, json.dumps(pedido)))
 
-    # A fase 2 é idempotente, porque cumprir e apagar a promessa são uma transação só. Ela não
-    # espera pelo disco, então pode sumir numa queda de energia. Nesse caso, a promessa reaparece,
-    # o log ainda diz CONFIRMAR, e o participante cumpre de novo.
+    # A fase 2 é idempotente, porque cumprir e apagar a promessa são uma transação só. O `feito` só
+    # vem depois do COMMIT, e então o coordenador já poderia esquecer o pedido.
 
     def confirmar(self, id: str) -> None:
         """Fase 2. Cumpre a promessa deste pedido. Se não há promessa, não faz nada."""
-        with transacao(self.banco, forcada=False):
+        with transacao(self.banco):
             pedido = self.retirar_promessa(id)
             if pedido:
                 self.negocio.cumprir(self.banco, pedido)
 
     def abortar(self, id: str, motivo: str) -> None:
         """Fase 2. Desfaz a promessa deste pedido. Se não há promessa, não faz nada."""
-        with transacao(self.banco, forcada=False):
+        with transacao(self.banco):
             pedido = self.retirar_promessa(id)
             if pedido:
                 self.negocio.desfazer(self.banco, pedido, motivo)
@@ -102,14 +101,11 @@ class Participante:
         return pedido
 
     def esperar_as_travas(self, id: str, recursos: list[str]) -> None:
-        """Só volta com os recursos livres. Levanta Recusa se não adianta esperar por eles."""
-        trava = self.travas.procurar(recursos)
-        if trava and not self.travas.abandonada(trava):
+        """Só volta com os recursos livres. Levanta Recusa se o prazo do pedido acaba antes."""
+        if trava := self.travas.procurar(recursos):
             self.ao_esperar(id, trava)
-            self.travas.esperar(recursos)
-            trava = self.travas.procurar(recursos)
-        if trava:
-            raise Recusa(f"{trava.recurso} travado por {trava.pedido}, em dúvida")
+            if trava := self.travas.esperar(recursos):
+                raise Recusa(f"{trava.pedido} não soltou {trava.recurso} a tempo")
 
     def ao_esperar(self, id: str, trava: Trava) -> None:
         """É chamado quando o pedido `id` começa a esperar por uma trava. Só o desenho usa isto."""

@@ -5,8 +5,6 @@ os participantes não precisam de mutex, e o mesmo comando dá sempre o mesmo de
 escalonamento cooperativo (cooperative scheduling).
 """
 
-import os
-import sys
 import time
 from collections.abc import Callable, Iterable, Iterator
 from queue import SimpleQueue
@@ -26,8 +24,8 @@ class Revezamento:
     """Sabe que pedidos estão a caminho e decide de quem é a vez."""
 
     def __init__(self) -> None:
-        self.a_caminho: set[str] = set()  # os ids dos pedidos que estão sendo conduzidos
         self.atual = Vez()  # a da thread que está andando
+        self.chegada = {self.atual: 0}  # em que lugar chegou o pedido que cada thread conduz
         self.prontas: list[Vez] = []  # as das threads que podem andar, em fila
         self.esperas: dict[Vez, Condicao] = {}  # as das outras, da espera mais antiga à mais nova
         self.erro: BaseException | None = None
@@ -39,15 +37,14 @@ class Revezamento:
 
         Uma exceção num pedido interrompe os outros e é levantada aqui.
         """
-        faltam = iter(pedidos)
+        faltam = enumerate(pedidos)
 
         def trabalhar(vez: Vez) -> None:
             try:
                 self._dormir(vez)
-                for pedido in faltam:
-                    self.a_caminho.add(pedido["id"])
+                for lugar, pedido in faltam:
+                    self.chegada[vez] = lugar
                     conduzir(pedido)
-                    self.a_caminho.remove(pedido["id"])
                 self._passar_a_vez()
             except BaseException as erro:
                 self.erro = self.erro or erro
@@ -81,9 +78,9 @@ class Revezamento:
             time.sleep(falta)
 
     def esperar(self, condicao: Condicao) -> None:
-        """Passa a vez até a condição ser verdadeira.
+        """Passa a vez até a condição ser verdadeira, ou até acabar o prazo (timeout) do pedido.
 
-        Se todos esperam uns pelos outros (deadlock), a espera mais antiga termina sem a condição.
+        Aqui, o prazo não usa relógio. Quando nenhum pedido pode andar, acaba o do mais antigo.
         """
         vez = self.atual
         self.esperas[vez] = condicao
@@ -99,8 +96,8 @@ class Revezamento:
 
     def _passar_a_vez(self) -> None:
         vez = next(self.podem_andar(), None)
-        if vez is None and self.esperas:  # é um deadlock, e quem desiste é a espera mais antiga
-            vez = list(self.esperas)[0]
+        if vez is None and self.esperas:  # uma trava ficou em dúvida, ou é um deadlock
+            vez = min(self.esperas, key=lambda outra: self.chegada[outra])
         if vez is None:  # era o último pedido
             return
         if vez in self.esperas:
@@ -114,10 +111,3 @@ class Revezamento:
         vez.get()
         if self.erro:
             raise Interrompido
-
-
-def usar_um_nucleo_so() -> None:
-    """Prende o programa a um núcleo, porque passar a vez de um núcleo a outro custa bem mais."""
-    if sys.platform == "linux":
-        nucleos = sorted(os.sched_getaffinity(0))
-        os.sched_setaffinity(0, [nucleos[os.getpid() % len(nucleos)]])  # um qualquer

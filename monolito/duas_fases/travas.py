@@ -32,35 +32,26 @@ class Travas:
         self.revezamento = revezamento
 
     def procurar(self, recursos: list[str]) -> Trava | None:
-        """Devolve uma trava que já existe sobre estes recursos, de preferência uma abandonada."""
-        achada = None
+        """Devolve uma trava que já existe sobre estes recursos, ou None se todos estão livres."""
         for recurso in recursos:
             consulta = "SELECT pedido FROM travas WHERE recurso = ?"
-            if dono := self.banco.execute(consulta, (recurso,)).fetchone():
-                achada = Trava(recurso, dono[0])
-                if self.abandonada(achada):
-                    break
-        return achada
+            if linha := self.banco.execute(consulta, (recurso,)).fetchone():
+                return Trava(recurso, linha[0])
+        return None
 
-    def abandonada(self, trava: Trava) -> bool:
-        """Diz se ninguém mais conduz o pedido da trava, que então só sai numa recuperação."""
-        return trava.pedido not in self.revezamento.a_caminho
+    def esperar(self, recursos: list[str]) -> Trava | None:
+        """Espera os recursos ficarem livres. Se o prazo acaba antes, devolve a trava que ficou.
 
-    def esperar(self, recursos: list[str]) -> None:
-        """Deixa os outros pedidos andarem até estes recursos ficarem livres, ou não adiantar mais.
-
-        Quem espera não segura nenhum deles, porque um pedido pega todos de uma vez.
+        Quem espera não segura nenhum deles, porque um pedido pega todos de uma vez. O participante
+        não tem como saber se o coordenador de quem travou ainda está vivo.
         """
 
         @lru_cache(maxsize=1)  # enquanto o banco não muda, a consulta não precisa ser refeita
-        def consultar(mudancas_no_banco: int) -> Trava | None:
-            return self.procurar(recursos)
+        def estao_livres(mudancas_no_banco: int) -> bool:
+            return self.procurar(recursos) is None
 
-        def acabou() -> bool:
-            trava = consultar(self.banco.total_changes)
-            return trava is None or self.abandonada(trava)
-
-        self.revezamento.esperar(acabou)
+        self.revezamento.esperar(lambda: estao_livres(self.banco.total_changes))
+        return self.procurar(recursos)
 
     def pegar(self, id: str, recursos: list[str]) -> None:
         """Trava para o pedido `id` todos estes recursos, que precisam estar livres."""

@@ -108,12 +108,17 @@ DEGRAUS = [
         licao="Quem prometeu não pode desistir, por mais que o coordenador demore.",
     ),
 ]
+ATE_A_PROXIMA = "As travas ficam até a próxima execução"
 SEXTO = SextoDegrau(
     [conduzir, recuperar, confirmar_em_todos],
     Loja2PC,
-    sem_dano={
+    notas={
         "with suppress(SemResposta):": "Sem ela, um participante calado derruba o coordenador, e a "
-        "recuperação termina o trabalho. Ela existe para os outros não ficarem travados até lá."
+        "recuperação termina o trabalho. Ela existe para os outros não ficarem travados até lá.",
+        "prometeram.append(participante)": f"{ATE_A_PROXIMA}, que aborta o pedido.",
+        'abortar_em_todos(prometeram, pedido["id"], str(motivo))': f"{ATE_A_PROXIMA}, que aborta.",
+        'confirmar_em_todos(participantes, pedido["id"])': f"{ATE_A_PROXIMA}, que lê o log e "
+        "conclui o pedido. É para isso que o log serve.",
     },
 )
 

@@ -3,7 +3,7 @@
 Cada degrau conserta o anterior, e o que dá errado nele mostra o que ainda falta. Leia as funções,
 mude uma e rode de novo. `servico.agir` faz o que o evento pede (reserva, cobra, despacha...) e
 devolve a resposta. `servico.agir_uma_vez` também anota a resposta e, se o evento se repete, só a lê
-de novo. Os dois estão em saga/servico.py.
+de novo, com o campo `causa_repetida` preenchido. Os dois estão em saga/servico.py.
 """
 
 import caminhos  # noqa: F401
@@ -46,6 +46,7 @@ def uma_vez_so(servico, fila):
     eventos = fila.receber()  # quase sempre, um só
     with transacao(servico.banco):  # agir e anotar, ou só reler
         respostas = [servico.agir_uma_vez(evento) for evento in eventos]
+    # só tem causa_repetida a resposta que já estava anotada
     respostas = [nova for nova in respostas if not nova.causa_repetida]
     fila.publicar(respostas)
     fila.ack(eventos)  # a fila esquece os eventos
@@ -97,7 +98,7 @@ DEGRAUS = [
         uma_vez_so,
         SemDefesas,
         diferenca=SEM_DEFESAS,
-        licao="Quem morreu antes de publicar ficou devendo a resposta.",
+        licao="Quem morreu ficou devendo a resposta, e o pedido espera por ela para sempre.",
     ),
     Degrau(
         "o evento repetido tem a mesma resposta",
@@ -110,7 +111,14 @@ DEGRAUS = [
         "também. Quem leva: Ana, Carla ou ninguém?",
     ),
 ]
-SEXTO = SextoDegrau([Servico.processar_lote, Servico.agir_uma_vez], LojaSaga, sem_dano={})
+REPETIU = (
+    "O serviço ia repetir o trabalho, como no degrau 3, e a chave da tabela (UNIQUE) o barrou."
+)
+SEXTO = SextoDegrau(
+    [Servico.processar_lote, Servico.agir_uma_vez],
+    LojaSaga,
+    notas={"return anotada": REPETIU, "self.anotar(evento.id, resposta)": REPETIU},
+)
 
 
 if __name__ == "__main__":

@@ -200,7 +200,7 @@ class SemDefesas(LojaSaga):
     """
 
     def __init__(self, funcao: Funcao, caso: Caso, **falhas: Any):
-        chave_do_pedido = r"(?<=pedido TEXT) PRIMARY KEY|,\s*PRIMARY KEY \(pedido, produto\)"
+        chave_do_pedido = r"(?<=pedido TEXT) PRIMARY KEY|,\s*PRIMARY KEY \(pedido, \w+\)"
         esquemas = {
             nome: re.sub(chave_do_pedido, "", sql) for nome, sql in ESQUEMAS_DA_SAGA.items()
         }

@@ -5,7 +5,6 @@ Tirar uma linha para ver se algum teste percebe chama-se teste de mutação (mut
 
 import ast
 import inspect
-import re
 import sys
 import textwrap
 from collections.abc import Callable
@@ -23,19 +22,19 @@ MUTANTE = "O código da tela"  # faz as vezes de um nome de arquivo, cujas linha
 
 
 class SextoDegrau:
-    """funcoes: as da loja, de um mesmo arquivo. sem_dano: {linha que pode sair: por que existe}."""
+    """funcoes: as da loja, de um mesmo arquivo. notas: {linha: o que a história não diz}."""
 
     def __init__(
         self,
         funcoes: list[Callable[..., object]],
         loja: Callable[[Codigo, Caso], LojaSimulada],
-        sem_dano: dict[str, str],
+        notas: dict[str, str],
     ):
         self.nomes = [funcao.__name__ for funcao in funcoes]
         self.modulo = sys.modules[funcoes[0].__module__]
         self.fonte = inspect.getsource(self.modulo)
         self.loja = loja
-        self.sem_dano = sem_dano
+        self.notas = notas
 
     def apresentar(self, do_quinto: Historia) -> None:
         """Pergunta que linha sai e mostra a loja sem ela, até um Enter sozinho."""
@@ -58,15 +57,14 @@ class SextoDegrau:
         """Ouve a aposta e conta a história que dá errado sem esta linha."""
         linha = self.fonte.splitlines()[numero - 1].strip()
         dizer(f"{numero:4} - {linha}", "vermelho")
-        if variavel := re.match(r"(\w+) = ", linha):
-            dizer(f"Sem ela, {variavel[1]} fica com None.")
         perguntar("Preveja: o que a loja sofre sem essa linha? ")
         historia = self.procurar(numero)
         if historia:
             dizer(contar(historia))
         else:
             dizer("Com uma falha só, a busca não achou nada que dê errado.", "verde")
-            dizer(textwrap.fill(self.sem_dano.get(linha, "Por que ela existe?"), LARGURA))
+        if linha in self.notas:
+            dizer(textwrap.fill(self.notas[linha], LARGURA), "forte")
         perguntar("(Enter) ")
 
     def procurar(self, numero: int) -> Historia | None:
@@ -92,9 +90,14 @@ class SextoDegrau:
         return nossas
 
     def removiveis(self) -> list[int]:
-        """Devolve os números das linhas que podem sair."""
-        nos = [no for definicao in self.definicoes() for no in ast.walk(definicao)]
-        return [no.lineno for no in nos if isinstance(no, TirarLinha.TIPOS)]
+        """Devolve os números das linhas que podem sair. O `return` do fim só daria um None."""
+        return [
+            no.lineno
+            for definicao in self.definicoes()
+            for no in ast.walk(definicao)
+            if isinstance(no, TirarLinha.TIPOS)
+            and not (isinstance(no, ast.Return) and no is definicao.body[-1])
+        ]
 
     def mostrar_funcoes(self) -> None:
         """Mostra as funções sem os comentários e os tipos, que entregariam a resposta."""
@@ -110,9 +113,9 @@ class SextoDegrau:
 
 
 class TirarLinha(ast.NodeTransformer):
-    """Tira um comando. De um `with`, fica o bloco, e uma variável fica com None."""
+    """Tira um comando. De um `with`, fica o bloco."""
 
-    TIPOS = (ast.Expr, ast.Assign, ast.Return, ast.With)
+    TIPOS = (ast.Expr, ast.Return, ast.With)  # sem uma atribuição, só faltaria uma variável
 
     def __init__(self, numero: int | None):
         self.numero = numero
@@ -121,8 +124,4 @@ class TirarLinha(ast.NodeTransformer):
         """Devolve o que fica no lugar deste nó da árvore."""
         if not isinstance(no, self.TIPOS) or no.lineno != self.numero:
             return self.generic_visit(no)
-        if isinstance(no, ast.With):
-            return no.body
-        if isinstance(no, ast.Assign):
-            return ast.copy_location(ast.Assign(no.targets, ast.Constant(None)), no)
-        return ast.copy_location(ast.Pass(), no)
+        return no.body if isinstance(no, ast.With) else ast.copy_location(ast.Pass(), no)

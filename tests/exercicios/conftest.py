@@ -1,34 +1,49 @@
-"""O que todo exercício confere antes de começar."""
+"""O que todo exercício confere antes de começar: os enganos que não chegam a dar uma história."""
 
-import sqlite3
+import runpy
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from unittest.mock import Mock
 
 import pytest
 
 from comum.banco import Banco
+from comum.veredito import julgar
 from saga.validacao import conferir_servico
-from simulacao.loja_saga import MODULOS
+from simulacao.busca import Plano
+from simulacao.casos import DE_UM_PEDIDO
+from simulacao.loja_saga import ARQUIVOS, CODIGO_REAL, MODULOS, LojaSaga
 
 if hasattr(sys.__stdout__, "reconfigure"):  # no Windows, o padrão não tem os sinais do desenho
     sys.__stdout__.reconfigure(encoding="utf-8")
 
 
-@pytest.fixture(autouse=True)
-def servicos_concordam_com_a_tabela() -> None:
-    """Falha com a mesma linha que o serviço de verdade escreveria."""
+@contextmanager
+def em_uma_linha(onde: str) -> Iterator[None]:
+    """Troca o traceback de um erro no bloco por uma linha, que diz onde procurar."""
     try:
-        for nome, modulo in MODULOS.items():
-            conferir_servico(nome, modulo.OUVE)
-    except ValueError as erro:
-        raise pytest.fail.Exception(str(erro), pytrace=False) from None
+        yield
+    except Exception as erro:
+        mensagem = f"{onde}: {type(erro).__name__}: {erro}"
+        raise pytest.fail.Exception(mensagem, pytrace=False) from None
 
 
 @pytest.fixture(autouse=True)
-def o_sql_das_tabelas_roda() -> None:
-    """O erro do SQLite não diria de que arquivo o SQL veio. Ele roda a cada início do serviço."""
+def a_loja_abre(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Confere o OUVE, as TABELAS e a última linha de cada serviço, e depois as PARTES."""
     for nome, modulo in MODULOS.items():
-        try:
+        with em_uma_linha(f"servico_{nome}.py"):
+            conferir_servico(nome, modulo.OUVE)
+        with em_uma_linha(f"servico_{nome}.py, em TABELAS"):  # o SQL roda a cada início
             Banco().executescript(f"{modulo.TABELAS}; {modulo.TABELAS}")
-        except sqlite3.Error as erro:
-            mensagem = f"servico_{nome}.py, em TABELAS: {type(erro).__name__}: {erro}"
-            raise pytest.fail.Exception(mensagem, pytrace=False) from None
+        if nome != "pedidos":  # que tem o seu próprio main
+            monkeypatch.setitem(sys.modules, "principal", principal := Mock())
+            with em_uma_linha(f"servico_{nome}.py, no fim"):
+                runpy.run_path(ARQUIVOS[nome], run_name="__main__")
+                if [chamada.args[:1] for chamada in principal.main.mock_calls] != [(nome,)]:
+                    raise ValueError(f'termine com main("{nome}", TABELAS, OUVE, __doc__)')
+    loja = LojaSaga(CODIGO_REAL, DE_UM_PEDIDO["sucesso"])
+    loja.rodar(Plano())
+    with em_uma_linha("comum/veredito.py, em PARTES"):
+        julgar(loja.bancos, duvidas={}, podem_esperar=True)

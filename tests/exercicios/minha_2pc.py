@@ -4,8 +4,7 @@
 
 Um pedido precisa ser confirmado nos quatro participantes ou em nenhum, e ninguém pode ficar
 travado. O programa pode morrer em qualquer linha. Ao morrer, as variáveis somem, e só ficam o log e
-os bancos dos participantes. Numa queda de energia, um `confirmar` ou um `abortar` recente também
-pode sumir, e a promessa reaparece.
+os bancos dos participantes.
 
 `participantes` é uma lista com Pedidos, Estoque, Pagamentos e Envio, nesta ordem. Cada um tem:
 
@@ -16,8 +15,9 @@ pode sumir, e a promessa reaparece.
     participante.abortar(id, motivo)  Desfaz a promessa. O motivo é um texto, como str(recusa).
     participante.promessas()          {id: pedido}, com o que ele prometeu e ainda não resolveu.
 
-Sem uma promessa daquele pedido, `confirmar` e `abortar` não fazem nada. Pedidos nunca recusa, e só
-registra um pedido, até o que vai ser cancelado, quando alguém chama o `preparar` dele.
+Quando uma chamada termina, o que ela fez já está no disco. Sem uma promessa daquele pedido,
+`confirmar` e `abortar` não fazem nada. Pedidos nunca recusa, e só registra um pedido, até o que vai
+ser cancelado, quando alguém chama o `preparar` dele.
 
 Um participante também pode cair. Aí, qualquer uma das quatro chamadas levanta SemResposta, e você
 não sabe se ela fez efeito. A chamada seguinte funciona. Você pode insistir, deixar o participante
@@ -53,6 +53,6 @@ def conduzir(pedido, participantes, log):
 def recuperar(participantes, log):
     """Resolve todos os pedidos que uma falha deixou em dúvida. Pode haver nenhum, um ou vários.
 
-    A loja chama esta função quando o programa começa, antes do primeiro pedido, e roda o programa
-    de novo depois de cada falha. O programa pode morrer aqui também.
+    A loja roda o programa de novo depois de cada falha e chama esta função antes dos pedidos que
+    faltam. Com --sem-recuperar, ela fica para a execução seguinte. O programa pode morrer aqui.
     """

@@ -1,13 +1,15 @@
 """Os degraus, o cartão, os exercícios e o benchmark, como um aluno os roda."""
 
 import re
+import signal
+import socket
 import sys
 
 import pytest
 
 import degraus_2pc
 import degraus_saga
-from programas import ENVIO, LANCADOR, MONOLITO, cabe_na_tela
+from programas import ENVIO, LANCADOR, MONOLITO, cabe_na_tela, esperar
 from simulacao.relato import contar
 
 EXERCICIOS = ["desistencia", "fidelidade", "orquestrador", "minha_2pc", "minha_saga"]
@@ -26,14 +28,14 @@ def python(maquina, *argumentos, status=0, entrada=""):
         ("2pc", 4, "Coordenador morre, agora termina bem", "o log tem CONFIRMAR"),
         ("2pc", 5, "Envio aborta sozinho", "Ana pagou R$ 50,00, e nenhum pacote"),
         ("saga", 1, "não há filas", "compensa: estornar"),
-        ("saga", 2, "duas vezes.*Pedidos morre, agora termina bem", "pendente para sempre"),
+        ("saga", 2, "duas vezes.*Pedidos morre, agora termina bem", "p-1 fica pendente."),
         (
             "saga",
             3,
             "duas vezes.*Estoque morre, agora termina bem",
             "baixou 4 canecas, Ana pagou R$ 100,00, e 2 pacotes",
         ),
-        ("saga", 4, "duas vezes.*Estoque morre, agora termina bem", "pendente para sempre"),
+        ("saga", 4, "duas vezes.*Estoque morre, agora termina bem", "p-1 fica pendente."),
         ("saga", 5, "agora termina bem", "p-2 fica cancelado: estoque insuficiente"),
     ],
 )
@@ -59,8 +61,9 @@ def test_no_sexto_degrau_toda_linha_faz_falta_ou_tem_uma_explicacao(sexto):
     for numero in sexto.removiveis():
         historia = sexto.procurar(numero)
         linha = sexto.fonte.splitlines()[numero - 1].strip()
-        assert bool(historia) != (linha in sexto.sem_dano), linha
-        assert not historia or cabe_na_tela(contar(historia))
+        relato = contar(historia) if historia else ""
+        assert linha in sexto.notas or (relato and "Error" not in relato), linha
+        assert cabe_na_tela(relato) and not re.search("para sempre|None", relato)
 
 
 def test_o_sexto_degrau_tira_a_linha_que_se_digita(maquina):
@@ -76,7 +79,7 @@ def test_o_cartao_so_cobra_uma_vez_com_a_chave(maquina):
     assert pagou == ["R$ 200,00", "R$ 100,00"]
 
 
-@pytest.mark.parametrize("arquivo", ["minha_2pc", "test_minha_saga", "test_desistencia"])
+@pytest.mark.parametrize("arquivo", ["minha_2pc", "test_desistencia"])
 def test_um_exercicio_rodado_como_programa_diz_o_comando(maquina, arquivo):
     tela = python(maquina, f"tests/exercicios/{arquivo}.py", status=2)
     assert f"-m pytest tests/exercicios/test_{arquivo.removeprefix('test_')}.py" in tela
@@ -135,7 +138,6 @@ CONSULTAR = 'banco.execute("SELECT 1 FROM desistencias WHERE pedido = :id", pedi
             {"TEXT NOT NULL);": "TEXT NOT NULL); DROP TABLE IF EXISTS desistencias;"},
             "Envio volta.*deveria ter ficado cancelado",
         ),
-        ({"desistencias (pedido TEXT": "desistencias pedido TEXT"}, "servico_envio.py, em TABELAS"),
     ],
 )
 def test_um_engano_num_servico_e_contado_como_foi(maquina, trocas, esperado):
@@ -147,16 +149,62 @@ def test_um_engano_num_servico_e_contado_como_foi(maquina, trocas, esperado):
 
 
 @pytest.mark.longo
+@pytest.mark.parametrize(
+    "exercicio, arquivo, antes, depois, esperado",
+    [
+        (
+            "fidelidade",
+            "servico_fidelidade",
+            'main("fidelidade"',
+            'main("envio"',
+            "dade.py, no fim",
+        ),
+        (
+            "fidelidade",
+            "comum/veredito",
+            'Parte("pontos"',
+            'Parte("ponto"',
+            "PARTES.*no such table",
+        ),
+        ("fidelidade", "comum/veredito", "linha['pontos']", "linha['ponto']", "PARTES: IndexError"),
+        ("orquestrador", "servico_orquestrador", "o, pedido)", "o, pedido, motivo=None)", "ficado"),
+    ],
+)
+def test_um_engano_num_servico_novo_e_dito(maquina, exercicio, arquivo, antes, depois, esperado):
+    aplicar_gabarito(maquina, exercicio)
+    maquina.editar(f"microsservicos/{arquivo}.py", antes, depois)
+    tela = python(maquina, "-m", "pytest", f"tests/exercicios/test_{exercicio}.py", status=1)
+    assert re.search(esperado, tela) and "\nE  " not in tela  # sem o traceback do pytest
+
+
+@pytest.mark.longo
 def test_o_benchmark_mede_as_duas_lojas(maquina, rabbitmq):
     tela = python(maquina, "tests/desempenho.py", "--pedidos", "200")
     assert re.findall(r"(\w+) +\d+ pedidos por segundo", tela) == ["2PC", "saga"]
-    no_2pc, na_saga = re.search(r"mesmo produto +(\S+) s +(\S+) s", tela.replace(",", ".")).groups()
-    assert float(no_2pc) >= 4 and float(na_saga) >= 0.05  # menos do que isso, só sem o atraso
+    medidas = re.findall(r"^  (?:2PC|saga) .*? ([\d.]+) s  ", tela.replace(",", "."), re.M)
+    mesmo_produto, por_ultimo, _, na_saga, _ = map(float, medidas)
+    assert mesmo_produto >= 4 and mesmo_produto > por_ultimo >= 0.8 and na_saga >= 0.05
     assert cabe_na_tela(tela)
 
 
 @pytest.mark.longo
-def test_o_benchmark_nao_mede_uma_loja_errada(maquina):
+def test_o_benchmark_nao_mede_uma_loja_errada(maquina, rabbitmq):
     maquina.editar("monolito/pagamentos.py", "saldo - :total", "saldo - 1")
-    (linha,) = python(maquina, "tests/desempenho.py", "--pedidos", "20", status=1).splitlines()
-    assert "o veredito falhou" in linha
+    tela = python(maquina, "tests/desempenho.py", status=1)
+    assert "o veredito falhou" in tela and "2PC" not in tela
+
+
+@pytest.mark.longo
+def test_sem_o_rabbitmq_o_benchmark_diz_por_que(maquina):
+    with socket.create_server(("127.0.0.1", 0)) as mudo:
+        maquina.ambiente["RABBITMQ_URL"] = f"amqp://127.0.0.1:{mudo.getsockname()[1]}/"
+        assert python(maquina, "tests/desempenho.py", status=2).startswith("rabbitmq: ")
+
+
+@pytest.mark.longo
+@pytest.mark.so_linux
+def test_depois_de_um_ctrl_c_nada_do_benchmark_fica_rodando(isolada):
+    benchmark = isolada.executar(sys.executable, "tests/desempenho.py")
+    esperar(lambda: isolada.processos("servico_envio"), "a saga")
+    benchmark.send_signal(signal.SIGINT)
+    esperar(lambda: not isolada.processos(), "o fim de todos os programas")

@@ -54,6 +54,7 @@ def test_passo_publica_um_evento_por_enter_e_cabe_na_tela(maquina):
         lancador.digitar(ate="^p-1")
     tela = maquina.terminar(lancador)  # a entrada acaba
     assert cabe_na_tela(tela[tela.index("pedido  Pedidos") :])
+    assert "Estoque: nada; Pagamentos: cobrou e estornou R$ 25,00; Envio: nada" in tela
 
 
 def test_uma_falha_nao_cai_sobre_um_pedido_antigo(maquina):

@@ -4,7 +4,6 @@ import os
 import re
 import signal
 import socket
-import sys
 from contextlib import ExitStack
 from unittest.mock import Mock
 
@@ -14,15 +13,15 @@ from pika.spec import Basic
 from mensageria.conexao import URL_PADRAO, SemConexao, conectar, ler_enderecos
 from mensageria.fila import Fila
 from mensageria.recibos import Recibos
-from programas import ENVIAR, LANCADOR, RABBITMQ, esperar, sucessos
+from pedidos import criar
+from programas import ENVIAR, LANCADOR, RABBITMQ, compra, esperar, sucessos
 from saga.coreografia import SERVICOS, novo_evento
 
 NINGUEM = "amqp://127.0.0.1:1/"
-COMPRA = {"cliente": "ana", "itens": [{"produto": "livro", "quantidade": 1}], "cep": "01310100"}
 
 
 def criados(*ids):
-    return [novo_evento("pedido.criado", COMPRA | {"id": id}, total=1, motivo=None) for id in ids]
+    return [novo_evento("pedido.criado", criar(id, compra(livro=1))) for id in ids]
 
 
 @pytest.fixture
@@ -78,18 +77,13 @@ def test_um_evento_que_a_fila_recusa_nao_conta_como_publicado(fila_de):
         pedidos.publicar(criados("a"))
 
 
-def test_um_recibo_de_parte_do_lote_nao_vale_para_o_resto():
+def test_um_recibo_com_multiple_serve_para_as_mensagens_anteriores_e_so_para_elas():
     recibos = Recibos(canal=Mock())  # um RabbitMQ de verdade só junta os recibos quando quer
-    recibos.chegaram.put(Basic.Ack(delivery_tag=2, multiple=True))
-    recibos.chegaram.put(Basic.Nack(delivery_tag=3))
+    for recibo in Basic.Ack(2, multiple=True), Basic.Ack(4, multiple=True), Basic.Nack(5):
+        recibos.chegaram.put(recibo)
+    recibos.esperar(2, conferir_conexao=lambda: pytest.fail("esperou um recibo que já veio"))
     with pytest.raises(SemConexao, match="não aceitou"):
         recibos.esperar(3, conferir_conexao=lambda: pytest.fail("esperou um recibo que já veio"))
-
-
-def test_um_recibo_com_multiple_vale_para_as_mensagens_anteriores():
-    recibos = Recibos(canal=Mock())
-    recibos.chegaram.put(Basic.Ack(delivery_tag=3, multiple=True))
-    recibos.esperar(3, conferir_conexao=lambda: pytest.fail("esperou um recibo que já veio"))
 
 
 def test_um_servico_que_o_rabbitmq_esqueceu_percebe(fila_de):
@@ -135,6 +129,7 @@ def test_o_no_guarda_a_senha_fecha_a_pagina_e_morre_com_quem_o_ligou(isolada):
 def test_o_rabbitmq_morre_com_as_filas_cheias_e_nasce_vazio(isolada):
     isolada.abastecer(LANCADOR)
     lancador = isolada.iniciar(f"{LANCADOR} --pedidos 3000 --ate-concluir", ate="pagamento.aprov")
+    assert not lancador.linhas_com("esperando")  # os serviços só começaram com o RabbitMQ pronto
     os.kill(*isolada.processos("beam.smp"), signal.SIGKILL)
     assert isolada.terminar(lancador).count("rabbitmq: pronto") == 2
     assert isolada.vendas() == sucessos(3000)
@@ -153,14 +148,3 @@ def test_os_servicos_esperam_um_rabbitmq_que_dorme(isolada):
     os.kill(no, signal.SIGCONT)
     isolada.esperar_fim()
     assert isolada.vendas() == sucessos(1)
-
-
-@pytest.mark.so_linux
-@pytest.mark.longo
-def test_o_pytest_parado_com_sigterm_nao_deixa_nada_rodando(isolada):
-    um_teste = ["tests/integracao/test_servicos.py", "-m", "longo", "-k", "fila_cheia"]
-    # As pastas do outro pytest ficam dentro da nossa, e `processos` também acha o que veio delas.
-    outro = isolada.executar(sys.executable, "-m", "pytest", *um_teste)
-    esperar(lambda: isolada.processos("servico_envio") and isolada.processos("beam.smp"), "a loja")
-    outro.terminate()
-    esperar(lambda: not isolada.processos(), "o fim de todos os programas")

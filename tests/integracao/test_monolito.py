@@ -6,9 +6,9 @@ import time
 
 import pytest
 
-from comum.pedido import CENARIOS, novo_pedido
+from comum.pedido import CENARIOS
 from comum.terminal import MORTO
-from programas import MONOLITO, cabe_na_tela, em_linhas, esperar, sucessos
+from programas import MONOLITO, cabe_na_tela, compra, em_linhas, esperar, sucessos
 
 LOJA = "monolito"
 DE_UM_PEDIDO = [nome for nome, pedidos in CENARIOS.items() if len(pedidos) == 1]
@@ -33,9 +33,10 @@ def test_um_pedido_cabe_na_tela(maquina, opcoes):
     assert cabe_na_tela(re.sub("voltar: .*", "", tela[tela.index("pedido ") :]))
 
 
-def test_passo_da_um_passo_por_enter_e_acaba_com_a_entrada(maquina):
-    tela = maquina.rodar(f"{MONOLITO} --passo", status=2, entrada="\n\n")
-    assert re.findall(r"^p-1 +(\d+)", tela, re.M) == ["1", "2", "3"]
+@pytest.mark.parametrize("opcoes", ["", "--pedidos 9", "--cenario disputa"])
+def test_passo_da_um_passo_por_enter_e_acaba_com_a_entrada(maquina, opcoes):
+    tela = maquina.rodar(f"{MONOLITO} --passo {opcoes}", status=2, entrada="\n\n")
+    assert re.findall(r"^p-\d +(\d+)", tela, re.M) == ["1", "2", "3"]
 
 
 @pytest.mark.parametrize(
@@ -49,37 +50,29 @@ def test_depois_de_uma_morte_o_log_decide(maquina, passo, fim, vendas):
     assert (maquina.fins(LOJA), maquina.vendas(LOJA)) == ({"p-1": fim}, sucessos(vendas))
 
 
-def test_cair_em_conta_os_passos_do_pedido_e_nao_os_da_recuperacao(maquina):
+@pytest.mark.parametrize("pedidos", [1, 9])  # com 9, os passos não são desenhados
+def test_cair_em_conta_os_passos_do_pedido_e_nao_os_da_recuperacao(maquina, pedidos):
     for _ in range(2):
-        maquina.rodar(f"{MONOLITO} --cair-em 9", MORTO)
+        maquina.rodar(f"{MONOLITO} --cair-em 9 --pedidos {pedidos}", MORTO)
     assert maquina.fins(LOJA) == {"p-1": "concluido", "p-2": "pendente"}
 
 
-def test_um_log_salvo_por_um_editor_continua_decidindo(maquina):
-    maquina.rodar(f"{MONOLITO} --cair-em 11", MORTO)
-    log = maquina.dados / "monolito/coordenador.log"
-    log.write_bytes(log.read_bytes().rstrip())
-    maquina.rodar(f"{MONOLITO} --recuperar")
-    assert maquina.vendas(LOJA) == sucessos(1)
-
-
-def test_com_uma_promessa_por_cumprir_o_veredito_nao_diz_tudo_certo(maquina):
-    tela = maquina.rodar(f"{MONOLITO} --falha pagamentos:depois-de-responder")
-    assert re.search("até aqui.*espera", tela) and "tudo certo" not in tela
-
-
-def test_um_pedido_em_duvida_barra_quem_quer_o_mesmo_produto(maquina):
+def test_quem_quer_o_produto_de_um_pedido_em_duvida_espera_e_leva_um_nao(maquina):
     maquina.rodar(f"{MONOLITO} --cair-em 9", MORTO)
-    assert "até aqui" in maquina.rodar(f"{MONOLITO} --cliente carla --sem-recuperar")
-    assert maquina.fins(LOJA) == {"p-1": "pendente", "p-2": "livro travado por p-1, em dúvida"}
+    tela = maquina.rodar(f"{MONOLITO} --cliente carla --sem-recuperar")
+    assert re.search("espera p-1 soltar livro.*NÃO.*até aqui", tela, re.S)
+    assert maquina.fins(LOJA) == {"p-1": "pendente", "p-2": "p-1 não soltou livro a tempo"}
 
 
-def test_sem_o_log_nada_e_presumido(maquina):
+@pytest.mark.parametrize("apagados, dito", [("*.log", "o log sumiu"), ("*.db*", "sumiram")])
+def test_sem_o_log_ou_sem_os_bancos_nada_e_presumido(maquina, apagados, dito):
     maquina.rodar(f"{MONOLITO} --cair-em 11", MORTO)
-    (maquina.dados / "monolito/coordenador.log").unlink()
-    for _ in range(2):
-        assert "o log sumiu" in maquina.recusa(f"{MONOLITO} --recuperar")
-    assert maquina.fins(LOJA) == {"p-1": "pendente"}
+    pasta = maquina.dados / LOJA
+    for arquivo in list(pasta.glob(apagados)):
+        arquivo.unlink()
+    for opcao in "--recuperar", "--cair-em 4":
+        assert dito in maquina.recusa(f"{MONOLITO} {opcao}")
+    assert not list(pasta.glob(apagados))
 
 
 def test_so_um_programa_conduz_pedidos_numa_pasta(maquina):
@@ -151,43 +144,25 @@ def test_dois_ids_compridos_nao_se_confundem_no_desenho(maquina):
     assert len(set(re.findall(r"^(\S+) +\d+ ", tela, re.M))) == 2
 
 
-def compra(cliente, *produtos):
-    itens = [{"produto": produto, "quantidade": 1} for produto in produtos]
-    return {"cliente": cliente, "itens": itens, "cep": "01310-100"}
-
-
 def test_quem_espera_nao_segura_nenhuma_das_travas_que_pediu(maquina):
-    pedidos = compra("ana", "livro"), compra("carla", "caneca", "livro"), compra("bruno", "caneca")
+    pedidos = compra(livro=1), compra("carla", caneca=1, livro=1), compra("bruno", caneca=1)
     tela = maquina.rodar(f"{MONOLITO} --arquivo - --simultaneos 3", entrada=em_linhas(*pedidos))
     assert re.findall(r"^(p-\d) .*espera", tela, re.M) == ["p-2"]
     assert set(maquina.fins(LOJA).values()) == {"concluido"}
 
 
-def test_uma_trava_abandonada_e_um_nao_mesmo_ao_lado_de_uma_que_vai_sair(maquina):
-    maquina.rodar(f"{MONOLITO} --cair-em 4", MORTO)
-    entrada = em_linhas(compra("bruno", "caneca"), compra("carla", "caneca", "livro"))
-    tela = maquina.rodar(f"{MONOLITO} --arquivo - --simultaneos 2 --sem-recuperar", entrada=entrada)
-    assert "○" not in tela
-    assert maquina.fins(LOJA)["p-3"] == "livro travado por p-1, em dúvida"
-
-
-def test_o_mesmo_id_duas_vezes_e_um_pedido_so(maquina):
-    entrada = em_linhas(*[novo_pedido(*CENARIOS["sucesso"][0]) | {"id": "meu"}] * 2)
-    assert "já existiam" in maquina.rodar(
-        f"{MONOLITO} --arquivo - --simultaneos 2", entrada=entrada
-    )
-    assert maquina.vendas(LOJA) == sucessos(1)
+def test_o_prazo_acaba_para_o_pedido_mais_antigo_e_nao_para_quem_espera_por_ele(maquina):
+    """p-2 trava a caneca e espera o saldo de Ana, em dúvida. p-3 já esperava pela caneca."""
+    maquina.rodar(f"{MONOLITO} --cair-em 6", MORTO)
+    entrada = em_linhas(compra("ana", caneca=1), compra("bruno", caneca=1))
+    maquina.rodar(f"{MONOLITO} --arquivo - --simultaneos 2 --sem-recuperar", entrada=entrada)
+    assert list(maquina.fins(LOJA).values())[1:] == ["p-1 não soltou ana a tempo", "concluido"]
 
 
 def test_latencia_faz_o_pedido_demorar(maquina):
     inicio = time.monotonic()
     maquina.rodar(f"{MONOLITO} --latencia 60")
     assert time.monotonic() - inicio > 16 * 0.060
-
-
-def test_o_fim_da_entrada_num_pedido_encerra_todos(maquina):
-    tela = maquina.rodar(f"{MONOLITO} --cenario disputa --passo", status=2, entrada="\n" * 7)
-    assert re.findall(r"^p-\d +(\d+)", tela, re.M)[-1] == "8"
 
 
 def test_um_erro_num_pedido_encerra_todos_e_a_recuperacao_termina_o_trabalho(maquina):

@@ -9,7 +9,7 @@ VeriSoft", POPL 1997.) Leia nesta ordem:
     rodar e matar   busca.py       as falhas, o plano e a busca
                     casos.py       os pedidos de cada história
                     loja.py        o que as duas lojas simuladas têm em comum
-                    banco.py       um SQLite na memória, que sabe o que uma queda de energia leva
+                    banco.py       um SQLite na memória, que avisa antes de cada gravação
                     loja_2pc.py    o monolito, com um log e uma rede simulados
                     loja_saga.py   os microsserviços, com filas simuladas
     julgar          juiz.py        diz o que deu errado numa história

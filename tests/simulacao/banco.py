@@ -1,10 +1,8 @@
 """Um SQLite de verdade, na memória, que avisa de cada gravação e sabe voltar no tempo.
 
 Cada história se passa dentro de uma grande transação, que nunca faz COMMIT e é desfeita antes da
-história seguinte. Dentro dela, há duas marcas (SAVEPOINT):
-
-    disco       a última gravação forçada, aonde uma queda de energia volta
-    transacao   o BEGIN do programa, aonde um ROLLBACK ou uma morte voltam
+história seguinte. Dentro dela, o BEGIN do programa é uma marca (SAVEPOINT), aonde um ROLLBACK ou
+uma morte voltam. Como toda gravação é forçada, uma queda de energia é só mais uma morte.
 """
 
 import re
@@ -38,25 +36,23 @@ class BancoSimulado(Banco):
         self.de_verdade = sqlite3.Cursor(self).execute
         self.aberta = False  # se o programa está no meio de uma transação
         self.escreveu = False  # se a transação aberta tem o que gravar
-        self.forcada = True  # se a próxima gravação espera pelo disco
-        self.tem_o_que_perder = False  # se há uma gravação depois da última forçada
         self.sql = sql
         self.atributos = {*vars(self), "atributos"}  # qualquer outro é uma variável do programa
         sqlite3.Cursor(self).executescript(f"{sql}; BEGIN")
 
     def recomecar(self) -> None:
         """Volta aos dados iniciais."""
-        self.desconectar()
+        self.desfazer()
         self._esquecer_as_variaveis()
         self.de_verdade("ROLLBACK")
         self.de_verdade("BEGIN")
-        self.de_verdade("SAVEPOINT disco")
-        self.tem_o_que_perder = False
 
-    def desconectar(self) -> None:
-        """Esquece a transação e as opções de um programa que terminou."""
-        self._desfazer()
-        self.forcada = True
+    def desfazer(self) -> None:
+        """Desfaz a transação do programa, se há uma aberta."""
+        if self.aberta:
+            self.de_verdade("ROLLBACK TO transacao")
+            self.de_verdade("RELEASE transacao")
+        self.aberta = False
 
     def reabrir(self) -> None:
         """Faz o que um programa que volta faz: abre outra conexão e roda o SQL das tabelas."""
@@ -69,11 +65,6 @@ class BancoSimulado(Banco):
     def _esquecer_as_variaveis(self) -> None:
         for nome in vars(self).keys() - self.atributos:
             delattr(self, nome)
-
-    def cortar_energia(self) -> None:
-        """Depois de `desconectar`, perde o que não foi forçado ao disco."""
-        self.de_verdade("ROLLBACK TO disco")
-        self.tem_o_que_perder = False
 
     # --- o que o programa chama ---
 
@@ -104,12 +95,10 @@ class BancoSimulado(Banco):
         comando = sql.strip("; \n").upper()
         if comando.startswith(("SELECT", "CREATE TABLE IF NOT EXISTS")):  # repetir não muda nada
             executar(sql, valores)
-        elif comando.startswith("PRAGMA SYNCHRONOUS"):
-            self.forcada = comando.endswith("FULL")
         elif comando.startswith("BEGIN"):
             self._abrir()
         elif comando == "ROLLBACK":
-            self._desfazer()
+            self.desfazer()
         elif comando == "COMMIT":
             self._fazer_o_commit()
         elif self.aberta:
@@ -120,7 +109,6 @@ class BancoSimulado(Banco):
             self.antes_de_gravar(_tabela_de(sql))
             self.ao_escrever(_tabela_de(sql))
             executar(sql, valores)
-            self._gravar()
             self.depois_de_gravar(False)
 
     def _fazer_o_commit(self) -> None:
@@ -128,8 +116,6 @@ class BancoSimulado(Banco):
             self.antes_de_gravar("")
         self.de_verdade("RELEASE transacao")
         self.aberta = False
-        if self.escreveu:  # como no SQLite, uma transação que só leu não leva nada ao disco
-            self._gravar()
         self.depois_de_gravar(True)
 
     def _abrir(self) -> None:
@@ -138,17 +124,6 @@ class BancoSimulado(Banco):
         self.de_verdade("SAVEPOINT transacao")
         self.aberta = True
         self.escreveu = False
-
-    def _desfazer(self) -> None:
-        if self.aberta:
-            self.de_verdade("ROLLBACK TO transacao")
-            self.de_verdade("RELEASE transacao")
-        self.aberta = False
-
-    def _gravar(self) -> None:
-        if self.forcada:
-            self.de_verdade("SAVEPOINT disco")  # ROLLBACK TO volta à mais nova com este nome
-        self.tem_o_que_perder = not self.forcada
 
 
 @cache

@@ -12,7 +12,6 @@ class Falha(Enum):
     """O que pode dar errado."""
 
     MORTE = auto()  # o programa morre antes de uma gravação, de uma publicação ou de um ack
-    ENERGIA = auto()  # ele morre, e o que não foi forçado ao disco some
     SILENCIO = auto()  # no 2PC, um participante não responde, antes ou depois de agir
     ATRASO = auto()  # um serviço da saga, ou um pedido do 2PC, perde a vez para os outros
     PUBLICACAO_RECUSADA = auto()  # o RabbitMQ não aceita os eventos de um serviço

@@ -10,8 +10,9 @@ class Caso(NamedTuple):
     """O que os clientes pedem. Quem não tem id ganha p-1, p-2..."""
 
     pedidos: list[PedidoNovo]
-    fins: Sequence[str] = ()  # o estado de cada pedido, se nada falhar
+    fins: Sequence[str] = ()  # como cada pedido termina, se nada falhar
     simultaneos: int = 1  # como --simultaneos; na saga, os pedidos sempre andam juntos
+    sem_recuperar: bool = False  # no 2PC, se a primeira volta do programa é com --sem-recuperar
 
 
 def _do_cenario(nome: str) -> list[PedidoNovo]:
@@ -19,23 +20,24 @@ def _do_cenario(nome: str) -> list[PedidoNovo]:
 
 
 PERTO, LONGE = "01310-100", "69900-062"  # Envio só entrega no primeiro CEP
+SEM_SALDO, SEM_ENTREGA = "cancelado: saldo insuficiente", "cancelado: CEP fora da área de entrega"
 
 DE_UM_PEDIDO = {
     "sucesso": Caso(_do_cenario("sucesso"), ["concluido"]),
-    "sem-estoque": Caso(_do_cenario("sem-estoque"), ["cancelado"]),
-    "pagamento-recusado": Caso(_do_cenario("pagamento-recusado"), ["cancelado"]),
-    "envio-recusado": Caso(_do_cenario("envio-recusado"), ["cancelado"]),
+    "sem-estoque": Caso(_do_cenario("sem-estoque"), ["cancelado: estoque insuficiente"]),
+    "pagamento-recusado": Caso(_do_cenario("pagamento-recusado"), [SEM_SALDO]),
+    "envio-recusado": Caso(_do_cenario("envio-recusado"), [SEM_ENTREGA]),
 }
 DUAS_CANECAS = Caso([novo_pedido("ana", "caneca", 2, PERTO)], ["concluido"])
 
-# Dois pedidos mostram o que um só não mostra, como um lote ou duas dúvidas ao mesmo tempo.
+# Dois pedidos mostram o que um só não mostra, como um lote, ou uma trava que ficou.
 UM_VAI_E_OUTRO_VOLTA = Caso(
     [novo_pedido("ana", "livro", 2, PERTO), novo_pedido("ana", "livro", 1, LONGE)],
-    ["concluido", "cancelado"],
+    ["concluido", SEM_ENTREGA],
 )
 SALDO_PARA_UM_SO = Caso(
     [novo_pedido("bruno", "livro", 2, PERTO), novo_pedido("bruno", "livro", 1, PERTO)],
-    ["concluido", "cancelado"],
+    ["concluido", SEM_SALDO],
 )
 IDS_PARECIDOS = Caso(
     [
@@ -45,6 +47,7 @@ IDS_PARECIDOS = Caso(
     ["concluido", "concluido"],
 )
 TODOS = [*DE_UM_PEDIDO.values(), UM_VAI_E_OUTRO_VOLTA, SALDO_PARA_UM_SO, IDS_PARECIDOS]
+DUAS_DUVIDAS = IDS_PARECIDOS._replace(sem_recuperar=True)  # um pedido não espera a trava do outro
 
 # Nestes, os dois pedidos andam juntos também no 2PC.
 DISPUTA = Caso(_do_cenario("disputa"), simultaneos=2)

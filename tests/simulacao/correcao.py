@@ -13,7 +13,7 @@ from unittest.mock import patch
 import pytest
 
 from simulacao.busca import Falha
-from simulacao.casos import DE_UM_PEDIDO, TODOS, UM_VAI_E_OUTRO_VOLTA
+from simulacao.casos import DE_UM_PEDIDO, DUAS_DUVIDAS, TODOS, UM_VAI_E_OUTRO_VOLTA
 from simulacao.juiz import contraexemplo
 from simulacao.loja import Codigo, LojaSimulada
 from simulacao.loja_2pc import Loja2PC
@@ -22,11 +22,10 @@ from simulacao.relato import contar
 
 # Todos os casos são tentados com uma falha. Com duas, que demoram mais, só estes.
 COM_DUAS_FALHAS = {
-    Loja2PC: [*DE_UM_PEDIDO.values(), UM_VAI_E_OUTRO_VOLTA],
+    Loja2PC: [*DE_UM_PEDIDO.values(), UM_VAI_E_OUTRO_VOLTA, DUAS_DUVIDAS],
     LojaSaga: [*DE_UM_PEDIDO.values()],
 }
 VARIAVEIS_MORREM = "Lembre que as variáveis morrem com o programa. Só fica o que foi gravado."
-ENERGIA_APAGA = "Sem energia, some o que não foi forçado ao disco, como um confirmar recente."
 
 
 def exigir_que_de_certo(lojas: Iterable[LojaSimulada], max_falhas: int) -> None:
@@ -51,10 +50,7 @@ def corrigir(arquivo: Path, loja: type[Loja2PC | LojaSaga]) -> str:
         if not historia:
             return ""
         relato = contar(historia)  # só agora os `print` do aluno aparecem
-    falhas = historia.plano.falhas.values()
-    if Falha.ENERGIA in falhas:
-        relato += f"\n{ENERGIA_APAGA}"
-    if Falha.MORTE in falhas and _guarda_em_variavel(arvore):
+    if Falha.MORTE in historia.plano.falhas.values() and _guarda_em_variavel(arvore):
         relato += f"\n{VARIAVEIS_MORREM}"
     return f"{arquivo.name} dá errado nesta história:\n{relato}"
 

@@ -11,7 +11,7 @@ from typing import Literal, NamedTuple
 from comum.veredito import estado_em_json, julgar, situacao
 from simulacao.busca import Falha, Plano, explorar
 from simulacao.casos import Caso
-from simulacao.loja import CodigoReprovado, LojaSimulada
+from simulacao.loja import LojaSimulada
 from simulacao.loja_2pc import CODIGO_REAL, Loja2PC
 
 Desfecho = Literal[
@@ -34,7 +34,8 @@ class Historia(NamedTuple):
 def tentar(loja: LojaSimulada, plano: Plano) -> Historia:
     """Roda uma história e a julga. Os bancos da loja ficam como no fim dela."""
     loja.rodar(plano)
-    return Historia(loja, plano, _explicar(loja, loja.excecao) if loja.excecao else _conferir(loja))
+    erro = _explicar(loja, loja.excecao) if loja.excecao else loja.engano or _conferir(loja)
+    return Historia(loja, plano, erro)
 
 
 def historias(
@@ -82,10 +83,7 @@ def _estado_em_serie(pedidos_em_json: str) -> object:
 
 
 def _conferir(loja: LojaSimulada) -> str:
-    """Além do veredito da loja, confere a durabilidade, o fim de cada pedido e as filas."""
-    for id in loja.vistos_concluidos:
-        if situacao(loja.bancos, id) != "concluido":
-            return f"O cliente viu {id} concluido, e depois isso se perdeu."
+    """Além do veredito da loja, confere o fim de cada pedido e as filas."""
     veredito = julgar(loja.bancos, loja.duvidas(), podem_esperar=False)
     if veredito.erros:
         return veredito.linhas()[0]
@@ -94,15 +92,13 @@ def _conferir(loja: LojaSimulada) -> str:
             return f"{id} deveria ter ficado {fim}."
     for raia in loja.raias:
         if loja.na_fila(raia):
-            return f"{raia.capitalize()} não deu o ack, e a fila nunca esquece o evento."
+            return f"{raia.capitalize()} não deu o ack, e o evento continua na fila."
     return ""
 
 
 def _explicar(loja: LojaSimulada, excecao: BaseException) -> str:
     """Diz o erro nas palavras do Python, com o arquivo e a linha do aluno."""
     erro = f"{type(excecao).__name__}: {excecao}"
-    if isinstance(excecao, CodigoReprovado):
-        erro = str(excecao)
     for nivel in reversed(traceback.extract_tb(excecao.__traceback__)):
         if nivel.filename in loja.arquivos_do_aluno():
             return f"{Path(nivel.filename).name}, linha {nivel.lineno}, em {nivel.name}: {erro}"

@@ -21,7 +21,7 @@ class ProgramaMorto(BaseException):
 
 
 class CodigoReprovado(BaseException):
-    """O código fez algo que já basta para reprová-lo. O texto diz o quê."""
+    """A simulação interrompe a história, embora o programa seguisse. O texto diz por quê."""
 
 
 class Codigo(NamedTuple):
@@ -46,8 +46,8 @@ class Observador:
     def ao_gravar(self, em_transacao: bool) -> None:
         """O que foi escrito está gravado, por um COMMIT ou porque não havia transação."""
 
-    def ao_morrer(self, falha: Falha, ia: str) -> None:
-        """O plano matou o programa. ia: o que ele ia fazer, como "publicar", ou "" se nada."""
+    def ao_morrer(self, ia: str) -> None:
+        """O plano matou o programa. ia: o que ele ia fazer, como "publicar"."""
 
     def ao_parar(self) -> None:
         """Ninguém tem mais o que fazer até quem caiu voltar."""
@@ -74,20 +74,23 @@ class LojaSimulada(ABC):
         """Volta ao instante antes do primeiro pedido."""
         self.plano = plano
         self.observador = observador
-        self.excecao: BaseException | None = None
+        self.excecao: BaseException | None = None  # a que encerrou um programa
+        self.engano = ""  # o que já basta para reprovar o código, mesmo que as contas fechem
         self.morto = False  # se o programa que está rodando já morreu
         self.efeitos = 0  # quantas coisas os programas já fizeram
-        self.vistos_concluidos: list[str] = []  # os ids dos pedidos que o cliente viu concluídos
         self.ultima_funcao: Any = None  # na saga, a última função de um OUVE que foi chamada
         for banco in self.bancos.values():
             banco.recomecar()
 
     def rodar(self, plano: Plano, observador: Observador | None = None) -> None:
-        """Roda uma história inteira, ou até um programa terminar com uma `excecao`."""
+        """Roda uma história inteira, ou até uma `excecao` ou um CodigoReprovado."""
         self.recomecar(plano, observador or Observador())
         try:
             self.trabalhar()
-        except (CodigoReprovado, Exception, SystemExit) as excecao:
+        except CodigoReprovado as motivo:
+            self.engano = str(motivo)
+            self.enterrar()
+        except (Exception, SystemExit) as excecao:
             self.excecao = excecao
             self.enterrar()
             self.observador.ao_dar_um_passo(Passo("", self.quem, "erro", "termina com um erro"))
@@ -126,6 +129,10 @@ class LojaSimulada(ABC):
         """Devolve os ids dos eventos que a fila desta raia guarda. Só a saga tem filas."""
         return []
 
+    def anotadas(self, raia: str) -> list[str]:
+        """Devolve os ids das respostas que esta raia anotou. Só a saga anota."""
+        return []
+
     # --- o que acontece com um programa ---
 
     def contar_efeito(self) -> None:
@@ -144,14 +151,11 @@ class LojaSimulada(ABC):
     def talvez_morrer(self, ia: str) -> None:
         """É um ponto de morte. ia: o que o programa vai fazer se não morrer, como "publicar"."""
         self.contar_efeito()
-        if falha := self.plano.agora(Falha.MORTE, *self._energia()):
-            self._morrer_de(falha, ia)
-
-    def talvez_faltar_energia(self) -> None:
-        """É um ponto depois do trabalho, em que só uma queda de energia ainda muda algo."""
-        self.contar_efeito()
-        if self.plano.agora(*self._energia()):
-            self._morrer_de(Falha.ENERGIA, ia="")
+        if self.plano.agora(Falha.MORTE):
+            self.enterrar()
+            self.observador.ao_morrer(ia)
+            self.morto = True
+            raise ProgramaMorto
 
     @contextmanager
     def sem_falhas(self) -> Iterator[None]:
@@ -172,7 +176,7 @@ class LojaSimulada(ABC):
         """Depois que um programa acaba, desfaz o que ele deixou pela metade."""
         self.morto = False
         for banco in self.bancos_do_programa():
-            banco.desconectar()
+            banco.desfazer()
 
     def trazer_de_volta(self, quem: str) -> None:
         """Dá o passo em que quem caiu volta."""
@@ -187,18 +191,3 @@ class LojaSimulada(ABC):
 
     def _antes_de_gravar(self, tabela: str) -> None:
         self.talvez_morrer(f"gravar em {tabela}" if tabela else FAZER_O_COMMIT)
-
-    def _energia(self) -> list[Falha]:
-        tem_o_que_perder = any(banco.tem_o_que_perder for banco in self.bancos_do_programa())
-        return [Falha.ENERGIA] if tem_o_que_perder else []
-
-    def _morrer_de(self, falha: Falha, ia: str) -> NoReturn:
-        self.enterrar()
-        self.observador.ao_morrer(falha, ia)
-        for nome, banco in self.bancos.items():
-            sem_energia = falha is Falha.ENERGIA and banco in self.bancos_do_programa()
-            if sem_energia and banco.tem_o_que_perder:
-                banco.cortar_energia()
-                self.dar_passo(Passo("", nome, "problema", "perde o que não forçou ao disco"))
-        self.morto = True
-        raise ProgramaMorto

@@ -1,14 +1,14 @@
 """O monolito simulado. Os participantes são os de verdade, e só o log e a rede são daqui."""
 
 from collections.abc import Iterable, Iterator
+from itertools import count
 from pathlib import Path
 
 import pedidos
 from app import ESQUEMAS, PARTICIPANTES, duvidas_de, participantes_de
 from comum.opcoes import QuemCai
-from comum.pedido import Pedido
 from comum.raias import Passo
-from comum.veredito import Duvidas, situacao
+from comum.veredito import Duvidas
 from duas_fases import coordenador
 from duas_fases.diagrama import COORDENADOR
 from duas_fases.falhas import LogComPassos, ParticipanteNaRede, Rede
@@ -17,7 +17,7 @@ from duas_fases.revezamento import Revezamento, Vez
 from simulacao.banco import BancoSimulado
 from simulacao.busca import Falha, Plano
 from simulacao.casos import Caso
-from simulacao.loja import Codigo, CodigoReprovado, LojaSimulada, Observador, ProgramaMorto
+from simulacao.loja import Codigo, LojaSimulada, Observador, ProgramaMorto
 
 CODIGO_REAL = Codigo(lambda: coordenador)
 
@@ -46,18 +46,19 @@ class Loja2PC(LojaSimulada):
         self.a_conduzir = (pedidos.criar(id, novo) for id, novo in self.pedidos.items())
 
     def trabalhar(self) -> None:
-        """Roda o programa, e roda de novo enquanto a execução anterior teve alguma falha."""
+        """Roda o programa, e roda de novo enquanto a execução anterior pode ter deixado algo."""
         rede = RedeSimulada(self, self.quem_cai)
         cair_em = self.cair_em
-        while True:
+        for execucao in count(1):
+            self.sem_recuperar = self.caso.sem_recuperar and execucao == 2
             caiu = self._executar_ate_o_fim(rede, cair_em)
-            if not caiu and not rede.houve_silencio:
+            if not caiu and not rede.houve_silencio and not self.sem_recuperar:
                 return
             self.observador.ao_parar()
             if caiu:
                 self.trazer_de_volta(caiu)
             else:
-                self.dar_passo(Passo("", COORDENADOR, "log", "na execução seguinte, recupera"))
+                self.dar_passo(Passo("", COORDENADOR, "log", "começa outra execução"))
             rede, cair_em = RedeSimulada(self, quem_cai=None), None
 
     def _executar_ate_o_fim(self, rede: Rede, cair_em: int | None) -> str:
@@ -65,7 +66,7 @@ class Loja2PC(LojaSimulada):
         caiu = COORDENADOR
         try:
             self.executar(rede, cair_em)
-            self.talvez_faltar_energia()
+            self.contar_efeito()  # se o código segurou uma morte, ela acontece agora
             caiu = rede.fora_do_ar
         except SemResposta:
             self.dar_passo(Passo("", COORDENADOR, "queda", "termina com SemResposta"))
@@ -79,15 +80,16 @@ class Loja2PC(LojaSimulada):
         funcoes = self.codigo.carregar()
         participantes = self.participantes_na(rede)
         log = LogSimulado(self, rede)
-
-        def conduzir_um(pedido: Pedido) -> None:
-            funcoes.conduzir(pedido, list(participantes), log)
-            if situacao(self.bancos, pedido["id"]) == "concluido":
-                self.vistos_concluidos.append(pedido["id"])
-
-        funcoes.recuperar(list(participantes), log)
+        if self.sem_recuperar:
+            self.dar_passo(Passo("", COORDENADOR, "log", "desta vez, com --sem-recuperar"))
+        else:
+            funcoes.recuperar(list(participantes), log)
         rede.numerar_do_comeco(cair_em)
-        rede.revezamento.conduzir_todos(self.a_conduzir, conduzir_um, self.caso.simultaneos)
+        rede.revezamento.conduzir_todos(
+            self.a_conduzir,
+            lambda pedido: funcoes.conduzir(pedido, list(participantes), log),
+            self.caso.simultaneos,
+        )
 
     def participantes_na(self, rede: Rede) -> list[ParticipanteNaRede]:
         """Devolve os participantes que o coordenador recebe."""
@@ -96,6 +98,10 @@ class Loja2PC(LojaSimulada):
     def bancos_do_programa(self) -> Iterable[BancoSimulado]:
         """Há um programa só, com todos os bancos."""
         return self.bancos.values()
+
+    def fins_esperados(self) -> dict[str, str]:
+        """Só o estado conta, porque no 2PC é o coordenador quem escolhe as palavras do motivo."""
+        return {id: fim.partition(":")[0] for id, fim in super().fins_esperados().items()}
 
     def duvidas(self) -> Duvidas:
         """Devolve {id: quem tem uma promessa dele}."""
@@ -123,7 +129,7 @@ class RedeSimulada(Rede):
     def acompanhar(self, passo: Passo) -> None:
         """Dá o passo e, se é o de --cair-em, mata o programa."""
         if not isinstance(passo.pedido, str):
-            raise CodigoReprovado('Essa chamada recebe o id, como pedido["id"], e não o pedido.')
+            raise TypeError('essa chamada recebe o id, como pedido["id"], e não o pedido')
         self.loja.dar_passo(passo)
         if passo.numero == self.cair_em:
             self.loja.morrer(Passo("", COORDENADOR, "queda", "Coordenador morre"))

@@ -108,7 +108,7 @@ class LojaSaga(LojaSimulada):
                 fila.conexao_nova = False
                 self.recuperar(servico, fila)
             servico.dar_uma_volta(fila)
-            self.talvez_faltar_energia()
+            self.contar_efeito()  # se o código segurou uma morte, ela acontece agora
         except PublicacaoRecusada:
             self._reconectar(servico.nome)
         except ProgramaMorto:
@@ -161,6 +161,10 @@ class LojaSaga(LojaSimulada):
         """Devolve os ids dos eventos que a fila desta raia guarda, entregues ou não."""
         fila = self.filas[raia]
         return [evento.id for evento in fila.sem_ack + fila.esperando]
+
+    def anotadas(self, raia: str) -> list[str]:
+        """Devolve os ids das respostas que esta raia anotou."""
+        return [id for (id,) in self.bancos[raia].execute("SELECT evento FROM respostas")]
 
 
 class ServicoSimulado(Servico):
@@ -270,9 +274,10 @@ class FilaSimulada:
         if dono != self.nome:
             raise CodigoReprovado(f"{publicou}, que é um evento de {dono.capitalize()}.")
         if evento.id in self.loja.servicos[self.nome].sem_gravar:
-            raise CodigoReprovado(
-                f"{publicou} antes do COMMIT. Se ele morre agora, os outros contam com um trabalho "
-                "que nunca foi gravado."
+            self.loja.dar_passo(Passo("", self.nome, "problema", "publica antes do COMMIT"))
+            self.loja.engano = self.loja.engano or (
+                f"{publicou} antes do COMMIT. Se ele morresse ali, os outros contariam com um "
+                "trabalho que não foi gravado."
             )
 
     def _talvez_cair(self, quando: str) -> None:

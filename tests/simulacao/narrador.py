@@ -15,7 +15,7 @@ from comum.raias import Passo
 from comum.veredito import partes_de, situacao
 from duas_fases import falhas, revezamento
 from duas_fases.diagrama import COORDENADOR
-from simulacao.busca import Falha, Plano
+from simulacao.busca import Plano
 from simulacao.juiz import Desfecho, desfecho
 from simulacao.loja import FAZER_O_COMMIT, LojaSimulada, Observador
 
@@ -35,7 +35,10 @@ class Raia(NamedTuple):
 
     guarda: dict[str, str]  # {id: o que o banco dela tem desse pedido, como "2 livros"}
     travas: dict[str, list[str]]  # {id: o que ele trava}
+    promessas: list[str]  # os ids dos pedidos
     fila: list[str]  # os ids dos eventos sem ack
+    anotadas: list[str]  # os ids das respostas
+    provisorio: bool  # se o banco dela está no meio de uma transação
 
 
 class Retrato(NamedTuple):
@@ -61,7 +64,7 @@ def narrar(loja: LojaSimulada, plano: Plano | None = None) -> list[Registro]:
     """Roda a história deste plano, ou a sem falhas, e devolve os registros dela."""
     narrador = Narrador(loja)
     loja.rodar(Plano(plano.falhas if plano else None), narrador)
-    narrador.parar("errado" if loja.excecao else desfecho(loja, podem_esperar=False))
+    narrador.parar("errado" if loja.excecao or loja.engano else desfecho(loja, podem_esperar=False))
     return list(_marcar_avisos_sem_efeito(narrador.registros))
 
 
@@ -114,7 +117,7 @@ class Narrador(Observador):
             self._registrar(Passo("", self.loja.quem, "trabalho", texto), None)
         self.esquecer_o_que_falta_gravar()
 
-    def ao_morrer(self, falha: Falha, ia: str) -> None:
+    def ao_morrer(self, ia: str) -> None:
         """Diz antes ou depois de que linha do código à prova a morte veio."""
         ultimo = self.registros[-1].passo if self.registros else None
         if ultimo and ultimo.tipo in ("pergunta", "aviso") and ia == FAZER_O_COMMIT:
@@ -122,16 +125,13 @@ class Narrador(Observador):
             ia = f"{ultimo.texto} em {ultimo.para.capitalize()}"
         pilha = self.pilha_da_escrita if ia == FAZER_O_COMMIT else self._pilha()
         linha = next((linha for linha in pilha if linha.arquivo == self.loja.codigo.arquivo), None)
-        if not ia:
-            quando = "depois do trabalho"
-        elif not linha:
+        if not linha:
             quando = f"antes de {ia}"
         elif ia == FAZER_O_COMMIT:
             quando = f"depois da linha {linha.numero}, antes do COMMIT"
         else:
             quando = f"antes da linha {linha.numero}, que ia {ia}"
-        causa = "falta energia" if falha is Falha.ENERGIA else "morre"
-        self._registrar(Passo("", self.loja.quem, "queda", f"{causa} {quando}"), linha, ia)
+        self._registrar(Passo("", self.loja.quem, "queda", f"morre {quando}"), linha, ia)
         self.esquecer_o_que_falta_gravar()
 
     def ao_parar(self) -> None:
@@ -159,8 +159,13 @@ class Narrador(Observador):
 
 def retratar(loja: LojaSimulada) -> Retrato:
     """Devolve como a loja está agora."""
-    bancos = loja.bancos
-    raias = {raia: Raia({}, loja.travas(raia), loja.na_fila(raia)) for raia in loja.raias}
+    bancos, duvidas = loja.bancos, loja.duvidas()
+    raias = {}
+    for nome in loja.raias:
+        promessas = [id for id, prometeram in duvidas.items() if nome in prometeram]
+        provisorio = nome in bancos and bancos[nome].in_transaction
+        fila, anotadas = loja.na_fila(nome), loja.anotadas(nome)
+        raias[nome] = Raia({}, loja.travas(nome), promessas, fila, anotadas, provisorio)
     for id in loja.pedidos:
         guardado = partes_de(bancos, id) | {"pedidos": situacao(bancos, id)}
         guardado[COORDENADOR] = "CONFIRMAR" if loja.no_log(id) else "nada"
@@ -184,7 +189,7 @@ def _marcar_avisos_sem_efeito(registros: list[Registro]) -> Iterator[Registro]:
         if passo.tipo == "aviso":
             seguintes = registros[posicao + 1 :]
             depois = next((r for r in seguintes if r.passo.pedido in ("", passo.pedido)), registro)
-            havia = passo.pedido in registro.retrato.raias[passo.para].travas
-            if not havia or passo.pedido in depois.retrato.raias[passo.para].travas:
+            havia = passo.pedido in registro.retrato.raias[passo.para].promessas
+            if not havia or passo.pedido in depois.retrato.raias[passo.para].promessas:
                 registro = registro._replace(passo=passo._replace(texto=f"{passo.texto} (em vão)"))
         yield registro

@@ -35,8 +35,7 @@ def dizer_o_fim(loja: LojaSimulada) -> list[str]:
     retrato = retratar(loja)
     frases = []
     for id, fim in retrato.raias["pedidos"].guarda.items():
-        para_sempre = " para sempre" if fim == "pendente" and not loja.excecao else ""
-        frases.append(f"{dizer_pedido(loja.pedidos[id])}, e {id} fica {fim}{para_sempre}.")
+        frases.append(f"{dizer_pedido(loja.pedidos[id])}, e {id} fica {fim}.")
     return [*frases, dizer_as_contas(retrato)]
 
 

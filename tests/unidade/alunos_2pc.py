@@ -109,10 +109,9 @@ def passar_o_pedido_no_lugar_do_id(pedido, participantes):
     participantes[0].confirmar(pedido)
 
 
-def confirmar_e_esquecer_a_decisao(id, participantes, log):
+def esquecer_sem_ouvir_todos(id, participantes, log):
     log.decidir(id)
-    for participante in participantes:
-        participante.confirmar(id)
+    confirmar(id, participantes)
     log.forcar(f"{id} FIM")
 
 
@@ -126,6 +125,13 @@ def confirmar_sem_parar(id, participantes):
 
 
 # --- o que os livros fazem de outro jeito ---
+
+
+def esquecer_depois_de_ouvir_todos(id, participantes, log):
+    log.decidir(id)
+    for participante in participantes:
+        participante.confirmar(id)
+    log.forcar(f"{id} FIM")
 
 
 def insistir_com_quem_nao_responde(id, participantes):

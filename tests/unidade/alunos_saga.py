@@ -69,15 +69,10 @@ def calar_na_repeticao(servico, fila):
     fila.ack(eventos)
 
 
-def anotar_pelo_id_do_pedido(servico, eventos):
-    respostas = []
-    with transacao(servico.banco):
-        for evento in eventos:
-            chave = f"visto {evento.pedido['id']}"
-            if not servico.anotada(chave):
-                respostas.append(servico.agir(evento))
-                servico.anotar(chave, respostas[-1])
-    return respostas
+def anotar_com_o_id_do_pedido(servico, evento):
+    if not servico.anotada(evento.pedido["id"]):
+        servico.anotar(evento.pedido["id"], servico.agir(evento))
+    return servico.anotada(evento.pedido["id"])
 
 
 def devolver_as_perguntas(servico, eventos):
@@ -86,11 +81,6 @@ def devolver_as_perguntas(servico, eventos):
 
 def gravar_sem_transacao(servico, eventos):
     return [agir_uma_vez(servico, evento) for evento in eventos]
-
-
-def gravar_sem_esperar_pelo_disco(servico, eventos):
-    with transacao(servico.banco, forcada=False):
-        return [agir_uma_vez(servico, evento) for evento in eventos]
 
 
 def anotar_em_outra_transacao(servico, eventos):

@@ -11,6 +11,8 @@ from simulacao.correcao import VARIAVEIS_MORREM, corrigir
 from simulacao.loja_2pc import Loja2PC
 from simulacao.loja_saga import LojaSaga
 
+INSISTE = {"confirmar": no_2pc.insistir_com_quem_nao_responde}  # um silêncio não deixa dúvidas
+
 
 @pytest.fixture
 def corrigir_com(tmp_path):
@@ -43,11 +45,8 @@ def linha_de(funcao, trecho):
             VARIAVEIS_MORREM,
         ),
         (
-            {
-                "decidir": no_2pc.confirmar_e_esquecer_a_decisao,
-                "decidiu": no_2pc.ignorar_o_que_terminou,
-            },
-            "perde o que não forçou ao disco",
+            {"decidir": no_2pc.esquecer_sem_ouvir_todos, "decidiu": no_2pc.ignorar_o_que_terminou},
+            "uma mensagem se perde",
         ),
         ({"decidir": no_2pc.confirmar_um_antes_do_log}, "que ia gravar no log"),
         ({"confirmar": no_2pc.abortar_depois_da_decisao}, "abortar (em vão)"),
@@ -56,19 +55,18 @@ def linha_de(funcao, trecho):
         ({"votar": no_2pc.contar_o_silencio_como_sim}, "uma mensagem se perde"),
         ({"votar": no_2pc.so_ouvir_o_ultimo_voto}, "foi concluído, e Estoque não tem nada"),
         ({"votar": no_2pc.passar_o_pedido_no_lugar_do_id}, "recebe o id"),
-        ({"decidiu": no_2pc.uma_decisao_para_todas_as_duvidas}, "p-2 foi concluído"),
-        ({"decidiu": no_2pc.olhar_so_a_ultima_linha}, "atomicidade FALHA"),
+        ({**INSISTE, "decidiu": no_2pc.uma_decisao_para_todas_as_duvidas}, "--sem-recuperar"),
+        ({**INSISTE, "decidiu": no_2pc.olhar_so_a_ultima_linha}, "--sem-recuperar"),
         ({"decidiu": no_2pc.confundir_p1_com_p10}, "p-1 foi concluído"),
         ({"processar_lote": na_saga.ack_primeiro}, "ack, sem agir"),
         ({"processar_lote": na_saga.ack_num_finally}, "recusa a publicação"),
         ({"processar_lote": na_saga.ack_so_do_ultimo}, "não deu o ack"),
-        ({"processar_lote": na_saga.so_o_primeiro_do_lote}, "p-2 fica pendente para sempre"),
+        ({"processar_lote": na_saga.so_o_primeiro_do_lote}, "p-2 fica pendente."),
         ({"processar_lote": na_saga.publicar_dentro_da_transacao}, "antes do COMMIT"),
         ({"gravar": na_saga.devolver_as_perguntas}, "pedido.criado, que é um evento de Pedidos"),
         ({"processar_lote": na_saga.calar_na_repeticao}, "acha anotado"),
-        ({"gravar": na_saga.anotar_pelo_id_do_pedido}, "acha p-1:estoque.reservado na chave"),
+        ({"agir_uma_vez": na_saga.anotar_com_o_id_do_pedido}, "p-1:pedido.criado na chave"),
         ({"gravar": na_saga.gravar_sem_transacao}, "grava em produtos, sem transação"),
-        ({"gravar": na_saga.gravar_sem_esperar_pelo_disco}, "perde o que não forçou ao disco"),
         ({"gravar": na_saga.anotar_em_outra_transacao}, "recebe pedido.criado de novo"),
         ({"agir_uma_vez": na_saga.anotar_na_memoria}, VARIAVEIS_MORREM),
     ],
@@ -78,6 +76,7 @@ def test_um_engano_e_reprovado_com_o_passo_que_o_explica(corrigir_com, trocas, e
     relato = corrigir_com(**trocas)
     assert esperado in relato.replace("\n", " ")
     assert relato.count("▲") <= len(re.findall(" × ", relato))  # só volta quem caiu
+    assert ("termina com um erro" in relato) == ("Error" in relato)
 
 
 @pytest.mark.parametrize(
@@ -118,9 +117,12 @@ def test_um_arquivo_que_nao_tem_como_rodar_e_recusado_com_a_linha(tmp_path, text
 @pytest.mark.parametrize(
     "trocas",
     [
-        {"votar": no_2pc.votar},
+        {
+            "decidir": no_2pc.esquecer_depois_de_ouvir_todos,
+            "decidiu": no_2pc.ignorar_o_que_terminou,
+        },
         {"votar": no_2pc.perguntar_duas_vezes},
-        {"confirmar": no_2pc.insistir_com_quem_nao_responde},
+        INSISTE,
         {"decidir": no_2pc.decidir_com_pausa_e_finally},
         {"processar_lote": na_saga.um_evento_de_cada_vez},
         {"processar_lote": na_saga.usar_uma_outbox_propria},

@@ -5,13 +5,13 @@ import os
 import pytest
 
 from comum.banco import Banco, transacao
+from comum.pasta import Pasta
 from duas_fases.log import Log
 
 
 @pytest.fixture
 def banco(tmp_path):
-    banco = Banco(tmp_path / "teste.db")
-    banco.execute("CREATE TABLE numeros (n)")
+    banco = Pasta(tmp_path, "loja", "app.py").abrir("teste.db", "CREATE TABLE numeros (n)")
     yield banco
     banco.close()
 
@@ -32,10 +32,9 @@ def test_com_o_disco_cheio_o_erro_diz_a_causa(banco):
         banco.execute("INSERT INTO numeros VALUES (zeroblob(100000))")
 
 
-@pytest.mark.parametrize("forcada, synchronous", [(True, 2), (False, 1)])
-def test_so_uma_transacao_forcada_espera_pelo_disco(banco, forcada, synchronous):
-    with transacao(banco, forcada):
-        assert banco.execute("PRAGMA synchronous").fetchone() == (synchronous,)
+def test_todo_commit_espera_pelo_disco(banco):
+    with transacao(banco):
+        assert banco.execute("PRAGMA synchronous").fetchone() == (2,)  # FULL
 
 
 def test_dentro_de_uma_transacao_outra_copia_do_programa_nao_grava(banco):

@@ -5,11 +5,11 @@ from functools import partial
 import pytest
 
 from comum.opcoes import QuemCai
-from comum.pedido import novo_pedido
 from comum.veredito import estado_em_json, situacao
+from programas import compra
 from simulacao import loja_2pc, loja_saga
 from simulacao.busca import Plano
-from simulacao.casos import DE_UM_PEDIDO, PERTO, SALDO_PARA_UM_SO, UM_VAI_E_OUTRO_VOLTA, Caso
+from simulacao.casos import DE_UM_PEDIDO, SALDO_PARA_UM_SO, UM_VAI_E_OUTRO_VOLTA, Caso
 from simulacao.correcao import exigir_que_de_certo
 from simulacao.juiz import tentar
 from simulacao.narrador import narrar
@@ -31,24 +31,19 @@ def test_dois_pedidos_do_mesmo_produto_e_do_mesmo_cliente_resistem(criar_loja, f
     exigir_que_de_certo(map(criar_loja, [UM_VAI_E_OUTRO_VOLTA, SALDO_PARA_UM_SO]), falhas)
 
 
-def com_itens(**quantidades):
-    itens = [{"produto": nome, "quantidade": n} for nome, n in quantidades.items()]
-    return {"cliente": "ana", "itens": itens, "cep": PERTO}
-
-
 @pytest.mark.parametrize(
     "pedido, fim",
     [
-        (com_itens(livro=1, caneca=3), "concluido"),
-        (com_itens(livro=100), "concluido"),
-        (com_itens(livro=101), "cancelado: estoque insuficiente"),
-        (com_itens(livro=1, notebook=3), "cancelado: estoque insuficiente"),
-        (com_itens(livro=1, piano=1), "cancelado: produto desconhecido"),
-        (novo_pedido("davi", "livro", 1, PERTO), "cancelado: cliente desconhecido"),
-        (novo_pedido("bruno", "livro", 2, PERTO), "concluido"),
-        (novo_pedido("bruno", "livro", 3, PERTO), "cancelado: saldo insuficiente"),
+        (compra(livro=1, caneca=3), "concluido"),
+        (compra(livro=100), "concluido"),
+        (compra(livro=101), "cancelado: estoque insuficiente"),
+        (compra(livro=1, notebook=3), "cancelado: estoque insuficiente"),
+        (compra(livro=1, piano=1), "cancelado: produto desconhecido"),
+        (compra("davi", livro=1), "cancelado: cliente desconhecido"),
+        (compra("bruno", livro=2), "concluido"),
+        (compra("bruno", livro=3), "cancelado: saldo insuficiente"),
         (
-            {**com_itens(livro=1, caneca=3), "cep": "69000000"},
+            {**compra(livro=1, caneca=3), "cep": "69000000"},
             "cancelado: CEP fora da área de entrega",
         ),
     ],
@@ -75,7 +70,7 @@ def test_quando_pedidos_mostra_o_fim_no_2pc_ninguem_mais_tem_travas(cenario):
             assert not any(raia.travas for raia in raias.values())
 
 
-def test_uma_compensacao_nao_devolve_o_que_o_pedido_nao_tirou():
+def test_um_estorno_e_uma_linha_e_compensar_de_novo_nao_devolve_mais_nada():
     loja = DA_SAGA(DE_UM_PEDIDO["envio-recusado"])
     loja.rodar(Plano())
     antes = estado_em_json(loja.bancos)
@@ -83,6 +78,10 @@ def test_uma_compensacao_nao_devolve_o_que_o_pedido_nao_tirou():
     loja.servicos["estoque"].ouve["pagamento.estornado"](loja.bancos["estoque"], pedido)
     loja.servicos["pagamentos"].ouve["envio.recusado"](loja.bancos["pagamentos"], pedido)
     assert estado_em_json(loja.bancos) == antes
+    extrato = loja.bancos["pagamentos"].execute(
+        "SELECT tipo, total FROM lancamentos ORDER BY rowid"
+    )
+    assert extrato.fetchall() == [("cobranca", 2500), ("estorno", 2500)]
 
 
 def test_uma_recusa_e_uma_compensacao_sao_contadas_como_o_que_sao():

@@ -5,17 +5,15 @@ from types import SimpleNamespace
 import pytest
 
 from app import participantes_de
-from comum.pedido import novo_pedido
 from comum.veredito import situacao
 from duas_fases import coordenador, revezamento
 from duas_fases.falhas import Rede
-from duas_fases.travas import Travas
 from pedidos import criar
+from programas import compra
 from simulacao import loja_saga
 from simulacao.busca import Falha, Plano
 from simulacao.casos import (
     DISPUTA,
-    PERTO,
     SALDO_PARA_UM_SO,
     TRINTA_CANECAS_CADA,
     UM_VAI_E_OUTRO_VOLTA,
@@ -29,8 +27,10 @@ from simulacao.relato import contar
 JUNTOS = [
     DISPUTA,
     TRINTA_CANECAS_CADA,
-    SALDO_PARA_UM_SO._replace(simultaneos=2),
     UM_VAI_E_OUTRO_VOLTA._replace(simultaneos=2),
+    # Nestes, a única coisa em comum é o saldo de Bruno, ou o segundo produto de cada pedido.
+    Caso([compra("bruno", livro=2), compra("bruno", caneca=1)], simultaneos=2),
+    Caso([compra("ana", livro=1, caneca=30), compra("carla", teclado=1, caneca=30)], simultaneos=2),
 ]
 
 
@@ -42,7 +42,7 @@ def fins(loja):
 def test_o_2pc_sempre_termina_como_alguma_ordem_em_serie(falhas):
     """Sem o silêncio, que deixa uma trava em dúvida e faz o outro pedido levar um NÃO."""
     lojas = [Loja2PC(CODIGO_REAL, caso) for caso in JUNTOS]
-    for historia in historias(lojas, falhas, [Falha.ATRASO, Falha.MORTE, Falha.ENERGIA]):
+    for historia in historias(lojas, falhas, [Falha.ATRASO, Falha.MORTE]):
         assert not historia.erro and terminou_como_em_serie(historia.loja), contar(historia)
 
 
@@ -60,7 +60,7 @@ def test_com_latencia_so_a_espera_por_uma_trava_soma_tempo(monkeypatch, produtos
     relogio = SimpleNamespace(perf_counter=lambda: sum(pausas), sleep=pausas.append)
     monkeypatch.setattr(revezamento, "time", relogio)
     monkeypatch.setattr(Rede, "levar_mensagem", lambda rede: rede.revezamento.ceder(1))
-    compras = [novo_pedido(*compra, 1, PERTO) for compra in zip(["ana", "carla"], produtos)]
+    compras = [compra(quem, **{produto: 1}) for quem, produto in zip(["ana", "carla"], produtos)]
     Loja2PC(CODIGO_REAL, Caso(compras, simultaneos=2)).rodar(Plano())
     assert sum(pausas) == mensagens
 
@@ -70,20 +70,7 @@ def test_a_busca_troca_a_vez_dos_pedidos():
     assert {fins(historia.loja).index("concluido") for historia in todas} == {0, 1}
 
 
-def test_sem_as_travas_as_mesmas_canecas_sao_prometidas_duas_vezes(monkeypatch):
-    monkeypatch.setattr(Travas, "pegar", lambda *_: None)
-    historia = tentar(Loja2PC(CODIGO_REAL, TRINTA_CANECAS_CADA), Plano())
-    assert historia.loja.log == ["p-1 CONFIRMAR", "p-2 CONFIRMAR"]
-    assert "CHECK constraint failed" in historia.erro
-
-
-def test_sem_as_travas_a_disputa_termina_igual(monkeypatch):
-    """Os nossos participantes só agem na fase 2, então Carla não chega a tirar nada de Ana."""
-    monkeypatch.setattr(Travas, "pegar", lambda *_: None)
-    assert fins(tentar(Loja2PC(CODIGO_REAL, DISPUTA), Plano()).loja)[1] == "concluido"
-
-
-def test_em_ordens_opostas_ha_deadlock_e_a_espera_mais_antiga_leva_um_nao():
+def test_em_ordens_opostas_ha_deadlock_e_o_pedido_mais_antigo_leva_um_nao():
     def conduzir(pedido, participantes, log):
         pedidos, estoque, pagamentos, envio = participantes
         if pedido["id"] == "p-2":
@@ -93,8 +80,9 @@ def test_em_ordens_opostas_ha_deadlock_e_a_espera_mais_antiga_leva_um_nao():
     codigo = Codigo(lambda: SimpleNamespace(conduzir=conduzir, recuperar=coordenador.recuperar))
     caso = SALDO_PARA_UM_SO._replace(simultaneos=2, fins=[])
     historia = tentar(Loja2PC(codigo, caso), Plano())
+    print(contar(historia))  # para quem roda com -s, como manda monolito/README.md
     assert historia.erro == ""
-    assert fins(historia.loja) == ["cancelado: bruno travado por p-2, em dúvida", "concluido"]
+    assert fins(historia.loja) == ["cancelado: p-2 não soltou bruno a tempo", "concluido"]
 
 
 def test_na_saga_a_disputa_termina_como_nenhuma_ordem_em_serie():

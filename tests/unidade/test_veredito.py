@@ -2,7 +2,7 @@
 
 import pytest
 
-from comum.veredito import julgar, mostrar_pedidos
+from comum.veredito import julgar
 from simulacao.busca import Plano
 from simulacao.casos import DE_UM_PEDIDO
 from simulacao.loja_2pc import CODIGO_REAL, Loja2PC
@@ -18,8 +18,9 @@ def bancos():
 
 SETE_LIVROS = """UPDATE reservas SET quantidade = 7;
     UPDATE produtos SET quantidade = 93 WHERE produto = 'livro'"""
-BRUNO_PAGOU = """UPDATE cobrancas SET cliente = 'bruno';
+BRUNO_PAGOU = """UPDATE lancamentos SET cliente = 'bruno';
     UPDATE clientes SET saldo = inicial - 10000 * (cliente = 'bruno')"""
+ESTORNO_SO_NO_PAPEL = "INSERT INTO lancamentos VALUES ('p-1', 'estorno', 'ana', 10000)"
 
 
 @pytest.mark.parametrize(
@@ -29,6 +30,7 @@ BRUNO_PAGOU = """UPDATE cobrancas SET cliente = 'bruno';
         ("estoque", SETE_LIVROS, "estoque FALHA: p-1 deveria ter 2 livros, e tem 7 livros"),
         ("pagamentos", "UPDATE clientes SET saldo = inicial", "dinheiro FALHA: ana"),
         ("pagamentos", BRUNO_PAGOU, "dinheiro FALHA: p-1"),
+        ("pagamentos", ESTORNO_SO_NO_PAPEL, "dinheiro FALHA: ana"),
         ("pedidos", "UPDATE pedidos SET total = 1", "dinheiro FALHA: p-1"),
         ("envio", "DELETE FROM envios", "atomicidade FALHA: p-1"),
         ("envio", "INSERT INTO envios VALUES ('p-9', '', '')", "atomicidade FALHA: p-9"),
@@ -49,11 +51,8 @@ def test_uma_promessa_so_conta_como_a_parte_de_quem_a_fez(bancos, em_duvida, dit
     assert dito in julgar(bancos, {"p-1": [em_duvida]}, podem_esperar=True).linhas()[0]
 
 
-def test_uma_duvida_falha_o_termino_se_ninguem_podia_esperar(bancos):
-    assert "término FALHA" in julgar(bancos, {"p-1": ["envio"]}, podem_esperar=False).linhas()[0]
-
-
-def test_a_tela_mostra_o_que_cada_banco_guarda(bancos, capsys):
-    bancos["envio"].execute("DELETE FROM envios")
-    mostrar_pedidos(bancos, ["p-1"])
-    assert "Estoque: 2 livros; Pagamentos: R$ 100,00 de ana; Envio: nada" in capsys.readouterr().out
+@pytest.mark.parametrize("podem_esperar, dito", [(True, "até aqui"), (False, "término FALHA")])
+@pytest.mark.parametrize("ids", [["p-1"], ["p-1", "p-2"]])
+def test_enquanto_algum_pedido_espera_nao_esta_tudo_certo(bancos, ids, podem_esperar, dito):
+    veredito = "\n".join(julgar(bancos, dict.fromkeys(ids, ["envio"]), podem_esperar).linhas())
+    assert dito in veredito and "tudo certo" not in veredito
