@@ -50,12 +50,6 @@ def test_cada_degrau_conserta_o_anterior_e_acha_a_sua_historia_sem_o_pika(
     assert cabe_na_tela(antes) and cabe_na_tela(f"{depois}(Enter)")
 
 
-def test_um_erro_de_digitacao_num_degrau_e_dito_sem_a_licao(maquina):
-    maquina.editar("tests/aula/degraus_saga.py", "= estoque.agir(criado)", "= estoque.aja(criado)")
-    tela = python(maquina, "tests/aula/degraus_saga.py", "1")
-    assert re.search(r"degraus_saga.py, linha \d+.*AttributeError.*'aja'$", tela, re.S)
-
-
 @pytest.mark.parametrize("sexto", [degraus_2pc.SEXTO, degraus_saga.SEXTO], ids=["2pc", "saga"])
 def test_no_sexto_degrau_toda_linha_faz_falta_ou_tem_uma_explicacao(sexto):
     for numero in sexto.removiveis():

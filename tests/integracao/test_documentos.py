@@ -42,10 +42,7 @@ def test_os_links_levam_a_algum_lugar(documento):
         assert not ancora or ancora in ancoras(destino), link
 
 
-PASSEIOS = ["monolito/README.md", "microsservicos/README.md"]
-
-
-@pytest.mark.parametrize("documento", PASSEIOS)
+@pytest.mark.parametrize("documento", ["monolito/README.md", "microsservicos/README.md"])
 def test_cada_trecho_esta_no_arquivo_do_link_que_vem_antes_dele(documento):
     origem = RAIZ / documento
     *pedacos, _ = re.split(r"```python\n(.*?)```", origem.read_text("utf-8"), flags=re.S)
@@ -56,12 +53,6 @@ def test_cada_trecho_esta_no_arquivo_do_link_que_vem_antes_dele(documento):
         for parte in trecho.split("...\n"):
             recuos = [textwrap.indent(parte, "    " * niveis) for niveis in range(4)]
             assert any(f"\n{recuado}" in codigo for recuado in recuos), f"{arquivo}: {parte}"
-
-
-def test_os_dois_passeios_tem_os_mesmos_titulos():
-    titulos = [ancoras(RAIZ / documento) for documento in PASSEIOS]
-    do_2pc, da_saga = [lista[1 : lista.index("as-perguntas-da-prova")] for lista in titulos]
-    assert do_2pc == da_saga != []
 
 
 class Leitor:

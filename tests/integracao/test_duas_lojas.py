@@ -5,8 +5,9 @@ import re
 import pytest
 
 from comum.opcoes import QuemCai
-from lados import na_saga, no_2pc, visiveis
+from lados import na_saga, no_2pc
 from programas import LANCADOR, MONOLITO
+from simulacao.narrador import narrar
 
 pytestmark = pytest.mark.usefixtures("rabbitmq")
 
@@ -37,7 +38,7 @@ def test_mil_pedidos_para_cem_livros_vendem_cem(maquina, comando, loja):
 
 
 def fins_da_pagina(lado):
-    guarda = visiveis(lado)[-1].retrato.raias["pedidos"].guarda
+    guarda = narrar(lado.loja)[-1].retrato.raias["pedidos"].guarda
     return {id: fim.removeprefix("cancelado: ") for id, fim in guarda.items()}
 
 
@@ -61,9 +62,10 @@ def vereditos_da_tela(tela):
 
 def vereditos_da_pagina(criar_lado, quando):
     """Devolve o mesmo, da história que a página conta."""
+    loja = criar_lado("sucesso", QuemCai("pagamentos", quando)).loja
     return [
         (f"p-1 {retrato.raias['pedidos'].guarda['p-1']}", bool(retrato.pagaram), como == "no-meio")
-        for _, _, retrato, como, _ in visiveis(criar_lado("sucesso", QuemCai("pagamentos", quando)))
+        for _, _, retrato, como, _ in narrar(loja)
         if como
     ]
 

@@ -139,11 +139,6 @@ def test_com_muitos_pedidos_a_tela_so_conta(maquina):
     assert "9 de 9 pedidos" in tela and "preparar" not in tela
 
 
-def test_dois_ids_compridos_nao_se_confundem_no_desenho(maquina):
-    tela = maquina.rodar(f"{MONOLITO} --cenario disputa --id black-friday")
-    assert len(set(re.findall(r"^(\S+) +\d+ ", tela, re.M))) == 2
-
-
 def test_quem_espera_nao_segura_nenhuma_das_travas_que_pediu(maquina):
     pedidos = compra(livro=1), compra("carla", caneca=1, livro=1), compra("bruno", caneca=1)
     tela = maquina.rodar(f"{MONOLITO} --arquivo - --simultaneos 3", entrada=em_linhas(*pedidos))

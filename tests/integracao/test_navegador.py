@@ -6,6 +6,7 @@ from itertools import cycle
 import pytest
 
 from capitulos import CAPITULOS
+from comum.terminal import MORTO
 from gerar import PAGINA
 from navegador import abrir_navegador
 from programas import esperar
@@ -13,20 +14,21 @@ from programas import esperar
 pytestmark = [pytest.mark.longo, pytest.mark.so_linux]
 
 DEFEITOS = """(() => {
-  const todos = (seletor) => [...document.querySelectorAll(seletor)].filter((e) => e.offsetParent);
+  const todos = (seletor) => [...document.querySelectorAll(seletor)]
+    .filter((e) => e.checkVisibility({ visibilityProperty: true }) && e.offsetParent);
   const caixa = (elemento) => elemento.getBoundingClientRect();
   const vaza = (dentro, fora) => dentro.left < fora.left - 1 || dentro.right > fora.right + 1;
   const janela = { left: 0, right: document.documentElement.clientWidth };
-  const topo = caixa(document.getElementById("legenda")).bottom;
   const pe = caixa(document.getElementById("controles")).top;
-  const atual = todos(".passo.atual").slice(0, 1);
+  const seTocam = (a, b) => a.left < b.right - 1 && b.left < a.right - 1
+    && a.top < b.bottom - 1 && b.top < a.bottom - 1;
+  const pecas = todos(".mensagem, .cartao, .programa, .fila, .trava, .palco h2");
   return Object.entries({
-    "rótulo cortado": todos(".texto").filter((e) => vaza(caixa(e), caixa(e.closest(".diagrama")))),
     "fora da janela": todos("button, select, .lado, table").filter((e) => vaza(caixa(e), janela)),
-    "cartão cortado": todos(".cartao").filter((e) => e.scrollWidth > e.clientWidth + 1),
-    "diagrama baixo": todos(".diagrama").filter((e) => e.clientHeight < 8 * 22),
-    "novo escondido": todos(".novo").filter((e) => caixa(e).top < caixa(e.parentNode).top - 2),
-    "atual escondido": atual.filter((e) => caixa(e).top < topo - 2 || caixa(e).bottom > pe + 2),
+    "cortado": pecas.filter((e) => e.scrollWidth > e.clientWidth + 1),
+    "sobreposto": pecas.filter((e) => pecas.some((o) => o !== e && seTocam(caixa(e), caixa(o)))),
+    "miúdo": todos("body *").filter((e) => parseFloat(getComputedStyle(e).fontSize) < 12),
+    "escondido": todos(".acesa, .um-so .veredito").filter((e) => caixa(e).bottom > pe),
   }).flatMap(([defeito, elementos]) => elementos.map((e) => `${defeito}: ${e.innerText}`));
 })()"""
 
@@ -41,6 +43,7 @@ def chromium():
 def pagina(chromium):
     """O navegador. No fim, confere que o JavaScript não teve nenhum erro."""
     chromium.erros.clear()
+    chromium.permitir_movimento(False)
     yield chromium
     assert chromium.erros == []
 
@@ -70,28 +73,43 @@ def test_o_teclado_percorre_o_roteiro_sem_que_nada_suma(pagina, tamanho):
     assert "capitulo=explore" in enderecos[-1]
 
 
-@pytest.mark.parametrize("tecla, dito", [("1", "Você apostou em"), ("2", "Você acertou")])
-def test_o_fim_do_capitulo_julga_a_aposta(pagina, tecla, dito):
+@pytest.mark.parametrize("tecla, dito, acertos", [("1", "apostou em", 0), ("2", "acertou", 1)])
+def test_a_aposta_e_julgada_e_conta_no_resumo_mesmo_depois_de_recarregar(
+    pagina, tecla, dito, acertos
+):
     abrir(pagina, "capitulo=disputa")
-    pagina.teclar(tecla)
-    for _ in CAPITULOS[-1].legendas:
-        pagina.teclar("PageDown")
+    for tecla_apertada in [tecla, *["PageDown"] * len(CAPITULOS[-1].legendas)]:
+        pagina.teclar(tecla_apertada)
     assert dito in textos(pagina, "#legenda")[0]
+    pagina.teclar("PageDown")
+    pagina.abrir(pagina.avaliar("location.href"))
+    assert f"{acertos} de 1" in textos(pagina, "#acertos")[0]
+
+
+def test_uma_tecla_toca_os_passos_e_outra_pula_para_o_quadro_que_viria_sem_movimento(pagina):
+    abrir(pagina, "capitulo=sucesso&passo=4")
+    sem_movimento = pagina.avaliar("lados.innerHTML")
+    abrir(pagina, "capitulo=sucesso")
+    pagina.permitir_movimento(True)
+    pagina.avaliar("setTimeout = () => {}")  # o primeiro passo não acaba nunca
+    pagina.teclar("ArrowRight")
+    assert textos(pagina, ".viajante") == ["preparar"]
+    pagina.teclar("ArrowRight")
+    assert pagina.avaliar("lados.innerHTML") == sem_movimento
 
 
 def test_com_shift_a_seta_anda_um_passo_que_e_lido_com_quem_manda_e_quem_recebe(pagina):
     abrir(pagina, "capitulo=sucesso&passo=4")
     pagina.teclar("ArrowLeft", com_shift=True)
-    assert len(textos(pagina, ".passo")) == 3
     assert "De Coordenador para Estoque: preparar" in textos(pagina, "#voz")[0]
 
 
-def test_um_link_abre_no_passo_com_as_travas_o_codigo_e_o_comando(pagina):
+def test_um_link_abre_no_passo_com_o_codigo_e_com_as_raias_que_o_comando_desenha(pagina, maquina):
     abrir(pagina, "capitulo=explore&cenario=sucesso&falha=coordenador:log-coordenador&passo=9")
-    pagina.avaliar("document.getElementById('ver-codigo').click()")
-    assert len(textos(pagina, ".aviso.trava")) == 4
+    pagina.avaliar("document.querySelectorAll('#ver-codigo, #ver-raias').forEach((b) => b.click())")
     assert "log.decidir" in textos(pagina, ".codigo .atual")[0]
-    assert "--cair-em 9" in "".join(textos(pagina, ".comando"))
+    tela = maquina.rodar(textos(pagina, ".comando")[1].removeprefix("python "), MORTO)
+    assert textos(pagina, ".lado:first-child .raias div") == tela.splitlines()[1:11]
 
 
 def test_voltar_leva_ao_capitulo_anterior(pagina):
@@ -108,7 +126,7 @@ def test_trocar_o_pedido_mantem_a_falha_e_pagedown_numa_lista_avanca(pagina):
         lista.focus(); lista.value = "sem-estoque"; lista.dispatchEvent(new Event("change"))""")
     pagina.teclar("PageDown")
     assert "cenario=sem-estoque&falha=estoque:antes-de-responder" in pagina.avaliar("location.hash")
-    assert textos(pagina, ".passo")
+    assert textos(pagina, "#lados li")
 
 
 def test_a_pagina_funciona_dentro_de_outro_site(pagina, tmp_path):
@@ -118,9 +136,9 @@ def test_a_pagina_funciona_dentro_de_outro_site(pagina, tmp_path):
     pagina.avaliar("frames[0].focus()")
     for _ in range(2):
         pagina.teclar("ArrowRight")
-    assert pagina.avaliar("frames[0].document.querySelectorAll('.passo').length") == 2
+    assert pagina.avaliar("frames[0].document.querySelectorAll('.lado').length") == 2
 
 
 def test_um_fragmento_sem_sentido_abre_o_inicio(pagina):
     abrir(pagina, "capitulo=__proto__&passo=x&aposta=length")
-    assert textos(pagina, "[aria-current]") == ["Início"]
+    assert textos(pagina, "[aria-current]") == ["Início"] and not textos(pagina, "#sem-script")

@@ -1,8 +1,9 @@
-"""A prosa dos capítulos da página. Os passos, os cartões e os vereditos vêm da simulação.
+"""A prosa dos capítulos da página. Os passos, os bancos e os vereditos vêm da simulação.
 
 Depois de editar, rode `python tests/pagina/gerar.py`. Uma linha em branco separa dois parágrafos, e
-**isto** fica em negrito. As legendas aparecem na ordem em que estão escritas. Cada uma leva um lado
-até o próximo passo de `quem` que começa com `o_que`, e a geração para se esse passo não existe.
+**isto** fica em negrito. [Isto](estoque.trava) acende uma peça do palco (veja pecas.py). Cada legenda
+leva um lado até o próximo passo de `quem` que começa com `o_que`. Se esse passo ou essa peça não
+existem, a geração termina com um erro.
 """
 
 from typing import NamedTuple
@@ -10,11 +11,14 @@ from typing import NamedTuple
 from comum.opcoes import QuemCai
 from degraus_2pc import prometer_e_cumprir, quatro_commits, um_commit
 from degraus_saga import trabalho_e_ack
-from lados import CENARIOS, Lado, na_saga, no_2pc
+from lados import CENARIOS, Lado, SemTravas, na_saga, no_2pc
 from lojas_dos_degraus import ComPromessas, ComQuatroCommits, ComUmBanco, SemDefesas
+from simulacao.casos import TRINTA_CANECAS_CADA
+from simulacao.loja_2pc import CODIGO_REAL, Loja2PC
 
 ESQUERDA, DIREITA, AMBOS = [0], [1], [0, 1]
 PAGAMENTOS_CAI = QuemCai("pagamentos", "antes-de-responder")
+VEREDITO = "", ""  # no lugar de `quem` e `o_que`, leva o lado até o próximo veredito
 EM_QUAL_LOJA = ["Nas duas lojas", "Só no 2PC", "Só na saga", "Em nenhuma"]
 
 
@@ -40,7 +44,8 @@ class Capitulo(NamedTuple):
     lados: tuple[Lado, Lado]
     legendas: list[Legenda]
     resposta: str
-    com_rotina: bool = False  # se todo `recebe` e todo `ack` ganham uma linha
+    nos_livros: str  # fica dobrado, ao lado da resposta
+    com_anotacoes: bool = False  # se o palco da saga mostra as anotações e os acks
 
 
 TITULO = "Uma compra, quatro bancos de dados"
@@ -77,24 +82,28 @@ PROBLEMA = Capitulo(
         Lado("Quatro bancos", ComQuatroCommits(quatro_commits, CENARIOS["envio-recusado"])),
     ),
     legendas=[
-        Legenda(ESQUERDA, "pedidos", "feito", """
-            O tempo corre para baixo, e cada seta é uma mensagem. O **coordenador** é o
-            programa que chama os setores. Os cartões mostram o que cada setor tem do pedido."""),
         Legenda(ESQUERDA, "pagamentos", "feito", """
-            Pedidos já anotou “concluído”, Estoque tirou a caneca, e Pagamentos cobrou. Como
-            ainda não houve COMMIT, tudo isso é provisório."""),
+            O **coordenador** chama um setor de cada vez. Cada um faz a sua parte no banco, que é o
+            cilindro. Como ainda não houve COMMIT, [tudo isso é provisório](provisorio)."""),
         Legenda(ESQUERDA, "coordenador", "ROLLBACK", """
-            Envio recusa. Um ROLLBACK descarta a transação inteira, e os cartões voltam a ficar
-            vazios."""),
+            Envio recusa, e um ROLLBACK [descarta a transação inteira](descartado). Carla não paga
+            nada."""),
         Legenda(DIREITA, "estoque", "COMMIT", """
-            Agora são quatro bancos. Um COMMIT só alcança um banco, então cada setor faz o seu."""),
+            Agora são quatro bancos. Um COMMIT só alcança um banco, então
+            [cada setor faz o seu](gravado)."""),
         Legenda(DIREITA, "envio", "NÃO", """
-            Envio recusa de novo. Só que os outros três já fizeram COMMIT, e nenhum ROLLBACK
-            desfaz um COMMIT."""),
+            Envio recusa de novo. Só que [os outros três já fizeram COMMIT](gravado), e nenhum
+            ROLLBACK desfaz um COMMIT."""),
     ],
     resposta="""
         Cada banco é atômico sozinho, mas a compra inteira não é. Esse é o problema que o 2PC e
         a saga atacam.""",
+    nos_livros="""
+        Uma transação que passa por vários bancos é uma **transação distribuída**. Fazer todos
+        chegarem ao mesmo fim é o problema da **confirmação atômica** (atomic commitment).
+
+        Fazer os quatro COMMITs só no final não resolve, porque o programa pode morrer entre um
+        e outro.""",
 )
 
 SUCESSO = Capitulo(
@@ -103,50 +112,49 @@ SUCESSO = Capitulo(
     titulo="Quando tudo dá certo",
     introducao="""
         Daqui em diante, são duas lojas, as duas com quatro bancos. A primeira usa o **2PC**, a
-        confirmação em duas fases. O coordenador consulta os setores, que são os
-        **participantes**, e depois avisa o que decidiu.
+        confirmação em duas fases. Na fase 1, todos os setores prometem fazer a sua parte. Só na
+        fase 2 alguém cumpre.
 
-        A segunda usa uma **saga**. Cada setor é um programa separado, um **serviço**, e o
-        pedido passa por Pedidos, Estoque, Pagamentos e Envio. Essa saga é **coreografada**, ou
-        seja, não tem coordenador, e um serviço avisa o outro.
+        A segunda usa uma **saga**, e não tem coordenador. Cada setor faz a sua parte, com
+        COMMIT, e avisa o próximo. A ordem é Pedidos, Estoque, Pagamentos e Envio.
 
         Ana pede 2 livros, que custam R$ 100,00, e nada dá errado.""",
     pergunta="Em qual loja Envio fica sabendo do pedido antes de Ana pagar?",
     opcoes=EM_QUAL_LOJA,
     certa="Só no 2PC",
     lados=(no_2pc("sucesso"), na_saga("sucesso")),
-    com_rotina=True,
     legendas=[
         Legenda(ESQUERDA, "estoque", "SIM", """
-            Na fase 1, o coordenador manda **preparar**. Cada participante vota SIM ou NÃO. O
-            SIM é uma **promessa** de fazer a sua parte, gravada no disco antes da resposta."""),
+            Na fase 1, o coordenador manda **preparar**, e cada setor vota SIM ou NÃO. Antes de
+            dizer SIM, o setor grava [uma **promessa**](promessa) no seu banco."""),
         Legenda(ESQUERDA, "envio", "SIM", """
-            Quem promete põe uma **trava** (a barra larga) no que o pedido usa, e outro pedido
-            que queira o mesmo tem de esperar. Ana ainda não pagou."""),
+            Quem promete põe [uma **trava**](trava) no que o pedido usa, e outro pedido que queira
+            o mesmo tem de esperar. Envio já votou, e Ana ainda não pagou."""),
         Legenda(ESQUERDA, "coordenador", "CONFIRMAR", """
-            Com quatro SIM, o coordenador decide e grava a decisão num arquivo, o **log**.
+            Com quatro SIM, o coordenador decide e grava a decisão num arquivo, [o **log**](log).
             Daqui em diante, a compra não tem volta."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
-            Na fase 2, o coordenador manda **confirmar**, do último ao primeiro. Cada um cumpre
-            a promessa, faz o seu COMMIT e solta a trava."""),
+            Na fase 2, o coordenador manda **confirmar**. Cada setor cumpre a promessa,
+            [faz o seu COMMIT](gravado) e solta a trava."""),
         Legenda(DIREITA, "pedidos", "pedido.criado", """
-            Na saga, Pedidos grava o pedido e publica um **evento**, que é a notícia do que
-            fez. O evento espera na **fila** de Estoque (a barra de borda dupla), que outro
-            programa guarda."""),
-        Legenda(DIREITA, "estoque", "ack", """
-            Estoque recebe o evento, reserva os livros com um COMMIT e publica o próximo. Só
-            então dá o **ack**, o aviso de que a fila pode esquecer o evento."""),
+            Na saga, Pedidos grava o pedido e publica um **evento**, que é a notícia do que fez.
+            O evento espera na [**fila** de Estoque](estoque.fila), que outro programa guarda."""),
         Legenda(DIREITA, "envio", "recebe", """
-            Pagamentos faz o mesmo. Quando Envio recebe o evento, a cobrança já teve o seu
-            COMMIT, e não há nenhuma trava entre um passo e outro."""),
-        Legenda(DIREITA, "pedidos", "ack", """
-            Envio despacha, e Pedidos conclui. Nos próximos capítulos, “recebe” e “ack” só
-            aparecem no serviço que cai."""),
+            Estoque reserva os livros, e Pagamentos cobra. Quando o evento chega a Envio,
+            [a cobrança já teve o seu COMMIT](pagamentos.gravado), e nada está travado."""),
+        Legenda(DIREITA, *VEREDITO, """
+            Envio despacha o pacote e [avisa Pedidos](envio.evento), que conclui a compra."""),
     ],
     resposta="""
-        No 2PC, todos prometem e só depois a compra é gravada. Na saga, cada um grava e avisa o
-        próximo. (Aqui, a fase 1 confere, trava e promete. Um banco de verdade também já altera
-        os dados, mas segura o COMMIT.)""",
+        No 2PC, [Envio vota](envio.sim) antes de qualquer cobrança. Na saga, cada setor grava
+        primeiro e só depois avisa o próximo.""",
+    nos_livros="""
+        No 2PC, os setores são os **participantes**. Na saga, são **serviços**, e uma saga sem
+        coordenador é **coreografada**. As filas ficam num **broker**, como o RabbitMQ.
+
+        Os nossos participantes só conferem, travam e prometem (Pedidos também grava o pedido
+        como pendente). Um banco de verdade já altera os dados antes de votar e só segura o
+        COMMIT. E o coordenador dos livros pergunta a todos ao mesmo tempo.""",
 )
 
 RECUSA = Capitulo(
@@ -154,11 +162,13 @@ RECUSA = Capitulo(
     aba="Recusa",
     titulo="Envio recusa",
     introducao="""
-        Voltamos à caneca de Carla, que deu errado no primeiro capítulo. Envio continua sem
-        entregar no CEP dela, e é o último a ser consultado.
+        No 2PC, basta um NÃO para o coordenador mandar **abortar**, e então ninguém cumpre o que
+        prometeu.
 
-        Desta vez, o pedido passa pelo 2PC e pela saga. Fique de olho no cartão de Pagamentos,
-        que é o extrato de Carla.""",
+        Na saga, é tarde para um ROLLBACK. Quem já gravou faz uma **compensação**, que é uma
+        transação nova, com o efeito contrário.
+
+        Voltamos à caneca de Carla. Envio, o último setor, continua sem entregar no CEP dela.""",
     pergunta="No fim, quantos lançamentos há no extrato de Carla?",
     opcoes=[
         "Nenhum, nas duas lojas",
@@ -168,27 +178,28 @@ RECUSA = Capitulo(
     certa="Nenhum no 2PC, e dois na saga",
     lados=(no_2pc("envio-recusado"), na_saga("envio-recusado")),
     legendas=[
-        Legenda(ESQUERDA, "envio", "NÃO", """
-            Três prometem, e Envio vota NÃO. Um NÃO basta para o coordenador **abortar** o
-            pedido, que é o ROLLBACK do 2PC."""),
+        Legenda(ESQUERDA, "envio", "NÃO", "Três setores prometem, e [Envio vota NÃO](recusa)."),
         Legenda(ESQUERDA, "pedidos", "feito", """
-            Quem prometeu esquece a promessa e solta a trava. A caneca e o dinheiro nunca
-            saíram do lugar."""),
+            O coordenador manda abortar. Cada um [descarta a promessa](descartado) e solta a trava.
+            A caneca e o dinheiro nunca saíram do lugar."""),
         Legenda(DIREITA, "envio", "recusa", """
-            Na saga, a recusa encontra a caneca reservada e Carla já cobrada, como no primeiro
-            capítulo. É tarde para um ROLLBACK."""),
-        Legenda(DIREITA, "pagamentos", "compensa", """
-            Envio publica a recusa (a seta de linha dupla), e Pagamentos faz uma
-            **compensação**. É uma transação nova, que devolve o dinheiro. A cobrança
-            aconteceu, e Carla pode ter visto."""),
-        Legenda(DIREITA, "pedidos", "pedido.cancelado", """
-            Estoque também compensa, e Pedidos cancela. Um pacote despachado não voltaria,
-            então Envio é o **pivô**. Antes dele, tudo tem compensação. Depois dele, ninguém
-            pode recusar."""),
+            Na saga, quando Envio recusa, a caneca já está reservada, e
+            [Carla já pagou](pagamentos.gravado), como no primeiro capítulo."""),
+        Legenda(DIREITA, *VEREDITO, """
+            A recusa volta pelo mesmo caminho. Pagamentos e Estoque [compensam](compensacao), cada
+            um com um COMMIT novo, e Pedidos cancela."""),
     ],
     resposta="""
-        O saldo termina igual nas duas lojas. Mas a saga cobrou e devolveu, e alguém teve de
-        programar cada compensação. Se ela falhar, é refeita até dar certo.""",
+        O saldo termina igual. Mas [a saga cobrou e devolveu](pagamentos.gravado), e alguém teve
+        de programar cada compensação.""",
+    nos_livros="""
+        Uma compensação não pode recusar. Se falha, é tentada de novo até dar certo.
+
+        Um pacote despachado não volta, então Envio é o **pivô** da saga. Os passos antes dele têm
+        compensação, e os que vêm depois não podem recusar.
+
+        O log fica vazio porque um pedido sem decisão gravada conta como abortado. É a **presunção
+        de aborto**. Nos livros, ela dispensa até o “feito” de quem aborta.""",
 )
 
 QUEDA = Capitulo(
@@ -196,40 +207,50 @@ QUEDA = Capitulo(
     aba="Queda",
     titulo="Pagamentos cai antes de responder",
     introducao="""
-        Um programa pode **cair**, ou morrer, a qualquer momento. Ele perde o que tinha na
-        memória e só volta com o que gravou no disco. Quem espera a resposta dele não sabe até
-        onde ele chegou.
+        Um programa pode **cair** a qualquer momento. Ele perde o que tinha na memória, mas o
+        banco dele continua lá.
 
-        Ana pede 2 livros. Pagamentos recebe a mensagem, grava e cai antes de responder. Mais
-        tarde, ele volta.""",
+        O coordenador só espera um voto até um prazo (**timeout**), e depois conta o silêncio como
+        NÃO. Já uma fila guarda o evento até o serviço avisar que terminou. Esse aviso é o **ack**.
+
+        Ana pede 2 livros. Pagamentos grava, cai antes de responder e só volta bem mais tarde.""",
     pergunta="Em qual loja Ana acaba recebendo os livros?",
     opcoes=EM_QUAL_LOJA,
     certa="Só na saga",
     lados=(no_2pc("sucesso", PAGAMENTOS_CAI), na_saga("sucesso", PAGAMENTOS_CAI)),
+    com_anotacoes=True,
     legendas=[
         Legenda(ESQUERDA, "coordenador", "Pagamentos não responde", """
-            Pagamentos grava a promessa e cai. O coordenador espera um prazo (**timeout**) e
-            conta o silêncio como NÃO. Isso só é possível na fase 1. Na fase 2, ele teria de
-            repetir o aviso mais tarde."""),
+            Pagamentos grava a promessa e cai. O prazo acaba, e o coordenador conta
+            [o silêncio](silencio) como NÃO."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
-            O pedido é cancelado. A promessa e a trava de Pagamentos continuam no disco dele.
-            Quem prometeu e não conhece a decisão está **em dúvida**."""),
+            O pedido é cancelado, mas [a promessa e a trava de Pagamentos](pagamentos.banco)
+            continuam no banco. Quem prometeu e não conhece a decisão está **em dúvida**."""),
         Legenda(ESQUERDA, "pagamentos", "feito", """
-            Pagamentos volta e acha a promessa no disco. O log não tem CONFIRMAR, então o
-            coordenador manda abortar."""),
+            Pagamentos volta. Como [o log](log) não tem CONFIRMAR, o coordenador manda abortar.
+            Pôr tudo em ordem depois de uma queda é a **recuperação**."""),
         Legenda(DIREITA, "pagamentos", "Pagamentos cai", """
-            Na saga, Pagamentos cobra, anota a resposta que vai dar e cai. Ana pagou, e nenhum
-            outro serviço sabe. Como não houve ack, o evento continua na fila."""),
-        Legenda(DIREITA, "pagamentos", "pagamento.aprovado", """
-            Na volta, a fila entrega o evento de novo. A anotação foi gravada no mesmo COMMIT
-            da cobrança, então Pagamentos só reenvia a resposta, marcada com *."""),
-        Legenda(DIREITA, "pedidos", "pedido.concluido", """
-            Ana pagou uma vez só. Tratar o mesmo evento duas vezes, com o efeito de uma, é a
-            **idempotência**."""),
+            Na saga, Pagamentos cobra e, no mesmo COMMIT, [anota a resposta](pagamentos.anotacao)
+            que vai dar. Então cai, sem dar o ack, e o evento continua na fila."""),
+        Legenda(DIREITA, "pagamentos", "ack", """
+            Na volta, a fila entrega o evento de novo. Pagamentos acha a anotação, então não cobra.
+            Só [publica a resposta anotada](repetido), agora com um asterisco, e dá o ack."""),
+        Legenda(DIREITA, *VEREDITO, """
+            A saga segue, e [Ana pagou uma vez só](pagamentos.gravado). Receber o mesmo evento duas vezes, com o
+            efeito de uma, é a **idempotência**."""),
     ],
     resposta="""
-        O 2PC responde no fim do prazo, mas perde a venda. A saga faz a venda, mas Ana espera
-        sem prazo, e com o dinheiro já cobrado.""",
+        O 2PC responde no fim do prazo, com um cancelamento. A saga faz a venda, mas Ana espera
+        sem prazo, e já cobrada.""",
+    nos_livros="""
+        O silêncio só conta como NÃO na fase 1. Na fase 2, a decisão já foi tomada, e o
+        coordenador repete o aviso até ouvir “feito”.
+
+        O 2PC não obriga a perder a venda. O coordenador poderia tentar o pedido outra vez, e o
+        nosso não tenta.
+
+        As anotações são a **caixa de entrada** (inbox) e a **caixa de saída** (outbox) numa tabela
+        só. Um serviço que as usa é um **consumidor idempotente**.""",
 )
 
 SEM_ANOTAR = Capitulo(
@@ -237,12 +258,13 @@ SEM_ANOTAR = Capitulo(
     aba="Sem anotar",
     titulo="E se ninguém anotasse nada?",
     introducao="""
-        O coordenador anota a decisão no log, e cada serviço anota as respostas que deu. Para
-        ver se isso faz falta, vamos estragar as duas lojas de propósito.
+        Vamos tirar uma peça de cada loja, para ver se ela faz falta. Ana pede os mesmos livros.
 
-        O 2PC fica sem o log, e o coordenador morre depois do primeiro aviso da fase 2, que vai
-        para Envio. A saga fica sem as anotações e sem outra defesa contra uma repetição. Nela,
-        Pagamentos cai como no capítulo anterior.""",
+        O 2PC não grava a decisão no log. O coordenador cai depois de mandar só Envio confirmar e,
+        na volta, aborta tudo o que não está no log.
+
+        A saga fica sem as anotações e sem outra defesa contra uma repetição. Pagamentos cobra e
+        cai antes do ack, como no capítulo anterior.""",
     pergunta="Quanto Ana paga pelos livros de R$ 100,00?",
     opcoes=[
         "R$ 100,00 nas duas lojas",
@@ -258,24 +280,28 @@ SEM_ANOTAR = Capitulo(
         ),
     ),
     legendas=[
-        Legenda(ESQUERDA, "envio", "SIM", """
-            Os quatro prometem. O coordenador decide confirmar, mas só guarda isso na memória."""),
         Legenda(ESQUERDA, "coordenador", "Coordenador morre", """
-            Envio despacha o pacote, e o coordenador morre antes de avisar os outros."""),
+            Os quatro prometem, e o coordenador decide confirmar, mas só na memória.
+            [Envio despacha](envio.gravado), e o coordenador cai antes de avisar os outros."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
-            Na volta, ele não se lembra de ter decidido e aborta as três promessas que
-            sobraram. O pacote já saiu, de graça."""),
+            Na volta, ele não se lembra de ter decidido e [aborta as outras três](descartado). O
+            pacote já saiu, de graça."""),
         Legenda(DIREITA, "pagamentos", "Pagamentos cai", """
-            Pagamentos cobra e cai, sem anotar que já tratou esse evento."""),
-        Legenda(DIREITA, "pagamentos", "cobrar", """
-            A fila entrega de novo, porque ela garante a entrega **pelo menos uma vez**, e não
-            exatamente uma. Pagamentos cobra outra vez."""),
-        Legenda(DIREITA, "pedidos", "pedido.concluido", """
-            O pedido termina normalmente, e só o extrato de Ana mostra o erro."""),
+            Na saga, Pagamentos cobra e cai, sem anotar nada. Como não houve ack,
+            [o evento continua na fila](pagamentos.fila)."""),
+        Legenda(DIREITA, *VEREDITO, """
+            Na volta, o evento vem de novo, e [Pagamentos cobra outra vez](pagamentos.gravado). A
+            fila entrega **pelo menos uma vez**, e não exatamente uma."""),
     ],
     resposta="""
-        As duas lojas só resistem a uma queda porque anotam no disco. O 2PC anota a decisão
-        antes de avisar, e a saga anota a resposta junto com o trabalho.""",
+        As duas lojas só resistem a uma queda porque gravam o que vão precisar lembrar. O 2PC grava
+        a decisão, e a saga, a resposta.""",
+    nos_livros="""
+        Gravar a decisão antes de avisar é a regra do **log antecipado** (write-ahead). A gravação
+        é **forçada**, ou seja, o coordenador espera ela chegar ao disco.
+
+        Dar o ack antes do trabalho só trocaria o erro. A entrega seria **no máximo uma vez**, e
+        uma queda perderia o evento.""",
 )
 
 BLOQUEIO = Capitulo(
@@ -283,11 +309,11 @@ BLOQUEIO = Capitulo(
     aba="Bloqueio",
     titulo="Cai o programa que iniciou o pedido",
     introducao="""
-        As duas lojas estão inteiras de novo. Agora morre o programa que começa o pedido e dá a
+        As duas lojas estão inteiras de novo. Agora cai o programa que começa o pedido e dá a
         resposta ao cliente. No 2PC, é o coordenador. Na saga, é Pedidos.
 
-        Ana pede 2 livros, e a morte vem no mesmo ponto dos dois lados, logo depois que Estoque
-        responde. Enquanto ele não volta, nenhuma das lojas começa outro pedido.""",
+        Ana pede 2 livros, e a queda vem no mesmo ponto dos dois lados, logo depois que Estoque
+        responde. Desta vez, quem caiu demora muito a voltar.""",
     pergunta="Em qual loja o pacote de Ana sai antes de o programa voltar?",
     opcoes=EM_QUAL_LOJA,
     certa="Só na saga",
@@ -297,28 +323,26 @@ BLOQUEIO = Capitulo(
     ),
     legendas=[
         Legenda(ESQUERDA, "coordenador", "Coordenador morre", """
-            Estoque prometeu e só fala com o coordenador. Até ele voltar, nem outro programa
-            poderia vender um dos 100 livros travados. Esse é o **bloqueio** do 2PC."""),
+            Estoque prometeu e espera a decisão. Ana pediu 2, mas
+            [os 100 livros ficam travados](estoque.trava) para qualquer outro pedido. Esse é o
+            **bloqueio** do 2PC."""),
         Legenda(DIREITA, "pedidos", "Pedidos morre", """
-            Na saga, Pedidos morre no mesmo ponto. Os 2 livros de Ana estão reservados, e os
-            outros 98 não estão travados."""),
-        Legenda(DIREITA, "envio", "envio.despachado", """
-            Pagamentos e Envio não precisam de Pedidos para trabalhar. O pacote sai, mas no
-            banco de Pedidos a compra continua pendente."""),
-        Legenda(ESQUERDA, "pedidos", "feito", """
-            O coordenador volta, não acha nada no log e aborta. Só agora os livros são
-            destravados."""),
-        Legenda(DIREITA, "pedidos", "ack", """
-            Pedidos volta e, por segurança, publica de novo o pedido pendente. Depois lê a sua
-            fila e conclui."""),
-        Legenda(DIREITA, "envio", "envio.despachado*", """
-            O evento repetido não faz mal, porque cada serviço só repete a resposta que anotou."""),
-        Legenda(DIREITA, "pedidos", "ack", """
-            Pedidos também reconhece a repetição, e as filas ficam vazias."""),
+            Na saga, Pedidos cai no mesmo ponto. Os 2 livros de Ana estão reservados, e
+            [os outros 98](estoque.rodape) não estão travados."""),
+        Legenda(DIREITA, *VEREDITO, """
+            Pagamentos e Envio não precisam de Pedidos para trabalhar. O pacote sai, e a notícia
+            espera [na fila de Pedidos](pedidos.fila)."""),
     ],
     resposta="""
-        Durante a queda, Ana ficou sem resposta nas duas lojas. O 2PC travou os livros. A saga
+        Ana está sem resposta nas duas lojas. O 2PC [segura os livros](estoque.trava). A saga
         seguiu, mas teria parado se caísse o próximo a agir.""",
+    nos_livros="""
+        Perguntar aos outros participantes (a **terminação cooperativa**) ajudaria aqui. Pagamentos
+        ainda não votou, então todos poderiam abortar. Os nossos só falam com o coordenador. O
+        próximo capítulo mostra o caso em que nem perguntar adianta.
+
+        O palco desenha programas separados, como os livros. No nosso monolito, os cinco são um
+        processo só, que cai inteiro, e as promessas e as travas ficam nos bancos.""",
 )
 
 DECISAO = Capitulo(
@@ -326,33 +350,79 @@ DECISAO = Capitulo(
     aba="Decisão",
     titulo="Por que Estoque não desiste de esperar?",
     introducao="""
-        No capítulo anterior, Estoque esperou, e no fim o pedido foi abortado. Parece que ele
-        podia ter abortado sozinho, depois de um tempo.
+        Segurar 100 livros custa caro. Parece que Estoque podia decidir sozinho, depois de um tempo.
 
-        Agora os dois lados são o 2PC. Os quatro participantes dizem SIM ao pedido de Ana, e o
-        coordenador morre sem avisar ninguém. Vamos ver essa morte em dois instantes, um logo
-        depois do outro.""",
+        Agora os dois lados são o 2PC. Os quatro setores dizem SIM ao pedido de Ana, e o
+        coordenador cai sem avisar ninguém. De um lado, ele cai logo antes de gravar a decisão. Do
+        outro, logo depois. Na volta, ele confirma o que está no log e aborta o resto.""",
     pergunta="Se todos disseram SIM, o que Estoque pode fazer sozinho, sem risco de errar?",
     opcoes=["Abortar", "Confirmar", "Nenhum dos dois"],
     certa="Nenhum dos dois",
     lados=(
-        no_2pc("sucesso", cair_em=8, titulo="2PC: morte depois do passo 8"),
-        no_2pc("sucesso", cair_em=9, titulo="2PC: morte depois do passo 9"),
+        no_2pc("sucesso", cair_em=8, titulo="2PC: cai antes de decidir"),
+        no_2pc("sucesso", cair_em=9, titulo="2PC: cai depois de decidir"),
     ),
     legendas=[
-        Legenda(AMBOS, "envio", "SIM", "Até o passo 8, que é o último SIM, tudo é igual."),
+        Legenda(AMBOS, "envio", "SIM", "Até [o último SIM](envio.sim), os dois lados são iguais."),
         Legenda(AMBOS, "coordenador", "Coordenador morre", """
-            O passo 9 é gravar a decisão. Compare os cartões dos quatro participantes, que são
-            iguais nos dois lados. Só o log é diferente, e eles não veem o log."""),
-        Legenda(AMBOS, "envio", "feito", """
-            Na volta, o coordenador lê o log. Sem a decisão, ele aborta. Com ela, confirma."""),
-        Legenda(AMBOS, "pedidos", "feito", """
-            Se Estoque tivesse abortado sozinho, erraria no segundo caso. Se tivesse confirmado
-            sozinho, erraria no primeiro."""),
+            O coordenador cai. A única diferença está [no log](log), que os setores não veem. Um
+            pedido vai ser cancelado, e o outro, concluído."""),
     ],
     resposta="""
-        O log salvou a segunda venda. Quem prometeu vê a mesma coisa nos dois casos, e nem
-        perguntar aos outros adianta. Só resta esperar.""",
+        [Estoque vê o mesmo nos dois casos](estoque.banco). Se confirmar, erra no primeiro, e se
+        abortar, erra no segundo. Só resta esperar.""",
+    nos_livros="""
+        Perguntar aos outros participantes só ajuda se algum sabe a decisão ou ainda não votou SIM.
+        Aqui, todos estão em dúvida.
+
+        Quem desiste assim mesmo toma uma **decisão heurística** e arrisca a atomicidade. Na
+        prática, o remédio é replicar o log do coordenador por **consenso** (Paxos, Raft).
+
+        Para ver a recuperação confirmar, escolha em Explore “O coordenador cai depois de
+        decidir”.""",
+)
+
+TRAVAS = Capitulo(
+    id="travas",
+    aba="Travas",
+    titulo="Para que serve uma trava?",
+    introducao="""
+        Agora chegam dois pedidos ao mesmo tempo, e ninguém cai. Há 50 canecas. Ana pede 30, Carla
+        pede 30, e as duas podem pagar.
+
+        Os dois lados são o 2PC, mas no segundo ninguém trava nada. Lembre que, para votar, Estoque
+        só confere a prateleira. As canecas saem na fase 2.""",
+    pergunta="Sem as travas, o que Estoque responde?",
+    opcoes=["SIM às duas", "SIM a uma, e NÃO à outra", "NÃO às duas"],
+    certa="SIM às duas",
+    lados=(
+        Lado("2PC com travas", Loja2PC(CODIGO_REAL, TRINTA_CANECAS_CADA)),
+        Lado("2PC sem travas", SemTravas(CODIGO_REAL, TRINTA_CANECAS_CADA)),
+    ),
+    legendas=[
+        Legenda(ESQUERDA, "estoque", "espera", """
+            Ana (A) chega primeiro a Estoque e trava as canecas.
+            [O pedido de Carla (C) espera](espera)."""),
+        Legenda(ESQUERDA, *VEREDITO, """
+            A trava só sai quando Ana leva as 30. Aí Estoque confere a prateleira, acha 20 e
+            [diz NÃO a Carla](recusa)."""),
+        Legenda(DIREITA, "pagamentos", "SIM", """
+            Sem a trava, ninguém espera. Estoque vê 50 canecas nas duas vezes e
+            [promete 30 a cada uma](estoque.promessa)."""),
+        Legenda(DIREITA, *VEREDITO, """
+            O coordenador confirma os dois pedidos. Carla já pagou, mas só restam 20 canecas, e
+            [Estoque não tem como cumprir o SIM](quebrou)."""),
+    ],
+    resposta="""
+        As duas fases não bastam. É a trava que mantém a promessa de pé, e o preço é
+        [a espera](espera) de quem quer o mesmo produto.""",
+    nos_livros="""
+        O 2PC dá a atomicidade. O isolamento vem de pegar as travas antes de usar os dados e só
+        soltá-las no fim, que é o **travamento em duas fases** estrito (strict two-phase locking,
+        2PL). Apesar do nome, é outro protocolo.
+
+        Travas não são o único jeito de isolar. Com **snapshots**, quem lê não espera, e o segundo
+        a escrever é abortado, mas o resultado nem sempre é serializável.""",
 )
 
 DISPUTA = Capitulo(
@@ -360,63 +430,62 @@ DISPUTA = Capitulo(
     aba="Disputa",
     titulo="Os dois últimos notebooks",
     introducao="""
-        Até aqui havia um cliente de cada vez. Dois pedidos ao mesmo tempo deveriam terminar
-        como se um tivesse vindo depois do outro. Essa garantia é o **isolamento**.
+        Dois pedidos ao mesmo tempo deveriam terminar como se um tivesse vindo depois do outro.
+        Essa garantia é o **isolamento**. O 2PC volta a ter as travas. A saga não tem nenhuma, e
+        cada reserva sai da prateleira na hora.
 
-        Restam 2 notebooks. Carla pede os dois, mas não tem saldo. Logo atrás dela vem Ana, que
-        também pede os dois e pode pagar. Nenhum programa cai.""",
+        Restam 2 notebooks. Carla pede os dois, mas não tem saldo. Logo atrás, antes de Pagamentos
+        recusar Carla, chega Ana, que também pede os dois e pode pagar.""",
     pergunta="Em qual loja Ana leva os notebooks?",
     opcoes=EM_QUAL_LOJA,
     certa="Só no 2PC",
     lados=(no_2pc("disputa"), na_saga("disputa")),
     legendas=[
-        Legenda(ESQUERDA, "estoque", "espera", """
-            Os dois pedidos andam juntos. Carla chega primeiro a Estoque e trava os notebooks,
-            e o pedido de Ana **espera**."""),
+        Legenda(ESQUERDA, "pagamentos", "NÃO", """
+            Carla (C) trava os notebooks, e [Ana (A) espera](espera). Pagamentos recusa Carla."""),
         Legenda(ESQUERDA, "estoque", "SIM", """
-            Pagamentos recusa Carla, e o pedido dela é abortado. A trava passa para Ana."""),
-        Legenda(ESQUERDA, "coordenador", "CONFIRMAR", """
-            Ana consegue porque a promessa de Carla nunca tirou nada da prateleira. A trava
-            evita vender em dobro. Sem ela, se as duas pudessem pagar, as duas ouviriam SIM, e
-            faltariam notebooks."""),
-        Legenda(ESQUERDA, "pedidos", "feito", """
-            As duas fases dão a atomicidade. O isolamento vem de segurar as travas até o fim (o
-            **two-phase locking** estrito). O preço é que os pedidos do mesmo produto passam um
-            de cada vez."""),
+            [A promessa de Carla é abortada](estoque.descartado), sem ter tirado nada da prateleira.
+            Só então Estoque promete os notebooks a Ana."""),
+        Legenda(ESQUERDA, *VEREDITO, "Os outros também dizem SIM, e [Ana leva](envio.gravado)."),
         Legenda(DIREITA, "estoque", "recusa", """
-            Na saga, Estoque reserva para Carla sem saber se ela pode pagar. Ana vem logo
-            atrás, encontra a prateleira vazia e é recusada."""),
-        Legenda(DIREITA, "pagamentos", "pagamento.recusado", """
-            Só agora Pagamentos recusa Carla. Ana viu a reserva de uma saga que ainda ia voltar
-            atrás. Entre sagas, isso se chama **leitura suja**, mesmo que a reserva já tenha
-            tido o seu COMMIT."""),
-        Legenda(DIREITA, "pedidos", "pedido.cancelado", """
-            Os notebooks voltam à prateleira, tarde demais. Uma saída seria a **trava
-            semântica**, que é marcar a reserva como provisória, para Ana esperar ou tentar de
-            novo."""),
+            Na saga, Estoque [reserva para Carla](estoque.gravado) sem saber se ela pode pagar. Ana
+            vem logo atrás, encontra a prateleira vazia e é recusada."""),
+        Legenda(DIREITA, *VEREDITO, """
+            Só depois Pagamentos recusa Carla, e [os notebooks voltam](compensacao). Ana viu o
+            trabalho de uma saga que ainda ia voltar atrás, o que é uma **leitura suja**."""),
     ],
     resposta="""
-        Um pedido depois do outro, em qualquer ordem, Ana levaria os notebooks. A saga não tem
-        isolamento, e por isso ninguém levou.""",
+        Com um pedido depois do outro, em qualquer ordem, Ana levaria os notebooks. A saga não tem
+        isolamento, e [ninguém levou](estoque.rodape).""",
+    nos_livros="""
+        A reserva que Ana viu já tinha COMMIT, então o banco de Estoque não fez nenhuma leitura
+        suja. O termo, que é de Richardson, fala da saga inteira, que ainda não tinha terminado.
+
+        Uma saída é a **trava semântica**, que marca a reserva como provisória, para Ana esperar
+        ou tentar de novo.
+
+        Aqui, o nosso 2PC venderia a Ana até sem as travas, porque só tira os notebooks da
+        prateleira na fase 2.""",
 )
 
-CAPITULOS = [PROBLEMA, SUCESSO, RECUSA, QUEDA, SEM_ANOTAR, BLOQUEIO, DECISAO, DISPUTA]
+CAPITULOS = [PROBLEMA, SUCESSO, RECUSA, QUEDA, SEM_ANOTAR, BLOQUEIO, DECISAO, TRAVAS, DISPUTA]
 
 TITULO_DO_RESUMO = "Qual escolher?"
 COMPARACAO = [
-    ("", "2PC", "Saga coreografada"),
+    ("", "2PC", "Saga"),
     ("Alguém recusa", "quem prometeu aborta", "quem já gravou compensa"),
-    ("Um setor cai", "sem voto, o pedido é abortado; com o SIM, a trava fica", "o pedido espera"),
+    ("Um setor cai", "sem o voto, aborta; se ele prometeu, a trava fica", "o pedido espera na fila"),
     ("Cai quem iniciou", "as travas ficam até ele voltar", "os outros seguem, sem concluir"),
-    ("Dois querem o mesmo", "um espera pelo outro", "um vê o que o outro ainda pode desfazer"),
+    ("Dois querem o mesmo", "um espera a trava do outro", "um vê o que o outro ainda pode desfazer"),
 ]
 CONSELHO = """
 Se tudo cabe num banco só, use um COMMIT e mais nada.
 
-Escolha o **2PC** se ninguém pode agir com base numa compra que ainda vai ser desfeita, e se os
-bancos são poucos, seus e estão na mesma rede, porque cada mensagem lenta prolonga as travas.
-Escolha a **saga** se os passos demoram ou são de equipes diferentes, e se você aceita
-programar as compensações e o isolamento que faltar."""
+Escolha o **2PC** se ninguém pode ver uma compra que ainda vai ser desfeita. Você precisa controlar
+todos os bancos e ter uma rede rápida, porque cada mensagem lenta prolonga as travas.
+
+Escolha a **saga** se os passos demoram ou são de equipes diferentes. Você vai programar as
+compensações e o isolamento que faltar."""
 
 EXPLORE = """
 Escolha um pedido e uma falha e avance. As duas lojas andam juntas. Para começar, faça

@@ -50,7 +50,7 @@ def _mortes_do_coordenador(cenario: str) -> Iterator[Escolha]:
         ha_promessas = any(raia.travas for raia in retrato.raias.values())
         if passo.tipo in ("sim", "log", "feito") and ha_promessas:
             saga = na_saga(cenario, pedidos_cai_apos=f"{evento.pedido}:{evento.texto}")
-            saga = saga._replace(titulo=f"Saga: Pedidos morre após {evento.texto}")
+            saga = saga._replace(titulo=f"Saga: Pedidos cai após {evento.texto}")
             lados = no_2pc(cenario, cair_em=passo.numero), saga
             yield Escolha(*_nomear_a_morte(passo, loja), lados)
 
@@ -61,7 +61,7 @@ def _nomear_a_morte(passo: Passo, loja: LojaSimulada) -> tuple[str, str]:
     verbo = "confirmar" if loja.no_log(passo.pedido) else "abortar"
     quando = {"sim": f"do SIM de {quem}", "log": "de decidir", "feito": f"de {quem} {verbo}"}
     id = f"coordenador:{passo.tipo}-{passo.de}"
-    texto = f"O coordenador morre depois {quando[passo.tipo]}"
+    texto = f"O coordenador cai depois {quando[passo.tipo]}"
     if len(loja.pedidos) == 1:
         return id, texto
     cliente = loja.pedidos[passo.pedido]["cliente"]

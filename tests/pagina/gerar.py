@@ -1,4 +1,13 @@
-"""Refaz lado-a-lado.html: junta modelo.html, estilo.css, script.js, os capítulos e as histórias."""
+"""Refaz lado-a-lado.html: junta modelo.html, estilo.css, script.js, os capítulos e as histórias.
+
+Uma história passa por estes arquivos, nesta ordem:
+
+    capitulos.py, escolhas.py   a prosa de cada capítulo, e as falhas da escolha livre
+    lados.py                    a loja simulada de cada lado
+    palco.py                    uma cena para cada passo, feita das peças de pecas.py:
+                                mensagens.py em cima, bancos.py embaixo e placar.py no pé
+    script.js, estilo.css       mostram as cenas
+"""
 
 import html
 import json
@@ -13,44 +22,63 @@ sys.path.insert(1, str(Path(__file__).resolve().parents[1] / "aula"))
 
 import caminhos  # noqa: F401
 import capitulos
-from capitulos import Capitulo
+from capitulos import AMBOS, VEREDITO, Capitulo
 from escolhas import escolhas
-from lados import CENARIOS, Desenhista, Json, Lado, trecho, visiveis
-from simulacao.loja_saga import LojaSaga
-from simulacao.narrador import Registro
+from lados import CENARIOS
+from palco import Palco
+from pecas import Peca, peca
 from simulacao.relato import dizer_pedido
 
 AQUI = Path(__file__).resolve().parent
 PAGINA = AQUI / "lado-a-lado.html"
-A_VISTA = 8  # os passos que sempre cabem num diagrama; uma tecla nunca traz mais do que isso
+POR_TECLA = 8  # na escolha livre, quantos passos uma tecla toca, no máximo
+ACENDE = re.compile(r"\[(.+?)\]\(([\w.-]+)\)")  # [um trecho](o nome de uma peça)
+
+Json = dict[str, Any]
 
 
 class SemRepeticao:
-    """Passos, cartões e trechos de código se repetem muito. Cada um entra na página uma vez só."""
+    """Peças, cenas e textos se repetem muito. Cada valor entra na página uma vez só.
+
+    Numa lista ou num dicionário, fica só a posição de cada filho, que vem antes dele.
+    """
 
     def __init__(self) -> None:
-        self.numeros: dict[str, int] = {}  # {um valor, em JSON: a posição dele na lista}
+        self.posicoes: dict[str, int] = {}  # {um valor, em JSON: a posição dele}
+        self.pecas: dict[Peca, int] = {}  # só para não percorrer a mesma peça outra vez
 
     def guardar(self, valor: object) -> int:
-        """Devolve o número que fica no lugar do valor."""
-        return self.numeros.setdefault(compactar(valor), len(self.numeros))
+        """Devolve a posição do valor."""
+        if not isinstance(valor, Peca):
+            return self._guardar(valor)
+        if valor not in self.pecas:
+            self.pecas[valor] = self._guardar(
+                [valor.classes, valor.raia, valor.lugar, *valor.filhos]
+            )
+        return self.pecas[valor]
+
+    def _guardar(self, valor: object) -> int:
+        if isinstance(valor, dict):
+            valor = {chave: self.guardar(filho) for chave, filho in valor.items()}
+        elif isinstance(valor, (list, tuple)):
+            valor = [self.guardar(filho) for filho in valor]
+        texto = json.dumps(valor, ensure_ascii=False, separators=(",", ":"))
+        return self.posicoes.setdefault(texto, len(self.posicoes))
 
 
 def gerar() -> str:
     """Devolve o texto da página. Levanta ValueError se uma legenda não combina com a história."""
     valores = SemRepeticao()
-    dados: dict[str, list[Any]] = {
-        "capitulos": [montar_capitulo(capitulo, valores) for capitulo in capitulos.CAPITULOS],
-        "cenarios": [montar_cenario(nome, valores) for nome in CENARIOS],
-    }
-    dados["valores"] = [json.loads(valor) for valor in valores.numeros]
-    listas = [  # um item em cada linha, para o `git diff`
-        f'"{nome}":[\n' + ",\n".join(map(compactar, lista)) + "]" for nome, lista in dados.items()
-    ]
+    valores.guardar(
+        {
+            "capitulos": [montar_capitulo(capitulo) for capitulo in capitulos.CAPITULOS],
+            "cenarios": [montar_cenario(nome) for nome in CENARIOS],
+        }
+    )
     partes = {
         "estilo": (AQUI / "estilo.css").read_text("utf-8"),
         "script": (AQUI / "script.js").read_text("utf-8"),
-        "dados": ("{" + ",\n".join(listas) + "}").replace("<", "\\u003c"),
+        "dados": f"[{','.join(valores.posicoes)}]".replace("</", "<\\/"),
         **prosa_sem_historia(),
     }
     modelo = (AQUI / "modelo.html").read_text("utf-8")
@@ -76,9 +104,15 @@ def prosa_sem_historia() -> dict[str, str]:
     }
 
 
-def montar_capitulo(capitulo: Capitulo, valores: SemRepeticao) -> Json:
+def montar_capitulo(capitulo: Capitulo) -> Json:
     """Devolve um capítulo, com as duas histórias e uma parada em cada legenda."""
-    historias = [visiveis(lado, capitulo.com_rotina) for lado in capitulo.lados]
+    palcos = [Palco(lado, capitulo.com_anotacoes) for lado in capitulo.lados]
+    paradas = list(paradas_nas_legendas(capitulo, palcos))
+    fim = paradas[-1]["passos"]
+    onde = f"capitulos.py, no fim de {capitulo.id}"
+    if not all(palco.registros[passos - 1].desfecho for palco, passos in zip(palcos, fim)):
+        raise ValueError(f"{onde}: falta a legenda que leva a um veredito")
+    conferir_as_pecas(capitulo.resposta, palcos, fim, AMBOS, onde)
     return {
         "id": capitulo.id,
         "aba": capitulo.aba,
@@ -88,106 +122,97 @@ def montar_capitulo(capitulo: Capitulo, valores: SemRepeticao) -> Json:
         "opcoes": capitulo.opcoes,
         "certa": capitulo.opcoes.index(capitulo.certa),
         "resposta": em_linha(capitulo.resposta),
-        "lados": [montar_lado(*par, valores) for par in zip(capitulo.lados, historias)],
-        "paradas": list(paradas_nas_legendas(capitulo, historias)),
-        "legendas": [em_linha(legenda.texto) for legenda in capitulo.legendas],
+        "nosLivros": em_paragrafos(capitulo.nos_livros),
+        "lados": [montar_lado(palco, passos) for palco, passos in zip(palcos, fim)],
+        "paradas": paradas,
     }
 
 
-def paradas_nas_legendas(
-    capitulo: Capitulo, historias: list[list[Registro]]
-) -> Iterator[list[int]]:
-    """Devolve, para cada legenda, quantos passos cada lado já mostra."""
-    parada = [0, 0]
-    for lados, quem, o_que, _ in capitulo.legendas:
+def paradas_nas_legendas(capitulo: Capitulo, palcos: list[Palco]) -> Iterator[Json]:
+    """Devolve, para cada legenda, o texto, os lados de que ela fala e os passos já dados."""
+    passos = [0, 0]
+    for lados, quem, o_que, texto in capitulo.legendas:
         onde = f"capitulos.py, em {capitulo.id}, na legenda de {quem}, {o_que!r}"
         for lado in lados:
-            for registro in historias[lado][parada[lado] :][:A_VISTA]:
-                parada[lado] += 1
+            for registro in palcos[lado].registros[passos[lado] :]:
+                passos[lado] += 1
                 if registro.passo.de == quem and registro.passo.texto.startswith(o_que):
                     break
+                if registro.desfecho and (quem, o_que) == VEREDITO:
+                    break
                 if registro.desfecho:
-                    raise ValueError(f"{onde}: antes desse passo há um veredito sem legenda")
+                    raise ValueError(f"{onde}: esse passo não vem antes do próximo veredito")
             else:
-                raise ValueError(f"{onde}: esse passo não está entre os {A_VISTA} seguintes")
-        yield list(parada)
-    if parada != [len(historia) for historia in historias]:
-        raise ValueError(f"capitulos.py, em {capitulo.id}: falta a legenda do último passo")
+                raise ValueError(f"{onde}: a história já acabou")
+        conferir_as_pecas(texto, palcos, passos, lados, onde)
+        yield {"passos": list(passos), "lados": lados, "legenda": em_linha(texto)}
 
 
-def montar_cenario(nome: str, valores: SemRepeticao) -> Json:
+def conferir_as_pecas(
+    texto: str, palcos: list[Palco], passos: list[int], lados: list[int], onde: str
+) -> None:
+    """Levanta ValueError se o texto acende uma peça que não está em nenhum destes lados."""
+    cenas = [palcos[lado].cenas[passos[lado]] for lado in lados]
+    nomes = {nome for cena in cenas for nome in peca("", cena.palco, cena.placar).nomes()}
+    for _, nome in ACENDE.findall(" ".join(texto.split())):
+        if nome not in nomes:
+            raise ValueError(f"{onde}: a peça {nome} não está no palco")
+
+
+def montar_cenario(nome: str) -> Json:
     """Devolve um pedido da escolha livre, com uma história para cada falha."""
     falhas = []
     for escolha in escolhas(nome):
-        historias = [visiveis(lado) for lado in escolha.lados]
+        palcos = [Palco(lado, com_anotacoes=escolha.id != "nenhuma") for lado in escolha.lados]
         falhas.append(
             {
                 "id": escolha.id,
                 "texto": escolha.texto,
-                "lados": [montar_lado(*par, valores) for par in zip(escolha.lados, historias)],
-                "paradas": list(paradas_nos_vereditos(historias)),
+                "lados": [montar_lado(palco, len(palco.registros)) for palco in palcos],
+                "paradas": [{"passos": passos} for passos in paradas_nos_vereditos(palcos)],
             }
         )
     quem_pede = ", e ".join(map(dizer_pedido, CENARIOS[nome].pedidos))
     return {"id": nome, "texto": f"{quem_pede} ({nome})", "falhas": falhas}
 
 
-def paradas_nos_vereditos(historias: list[list[Registro]]) -> Iterator[list[int]]:
+def paradas_nos_vereditos(palcos: list[Palco]) -> Iterator[list[int]]:
     """Os dois lados andam juntos, e quem chega antes a um veredito espera pelo outro."""
-    vereditos = [[n for n, r in enumerate(historia, 1) if r.desfecho] for historia in historias]
+    vereditos = [[n for n, r in enumerate(palco.registros, 1) if r.desfecho] for palco in palcos]
     parada = [0, 0]
     for proximos in zip_longest(*vereditos):
         metas = [meta or passos for meta, passos in zip(proximos, parada)]
         while parada != metas:
-            parada = [min(passos + A_VISTA, meta) for passos, meta in zip(parada, metas)]
+            parada = [min(passos + POR_TECLA, meta) for passos, meta in zip(parada, metas)]
             yield parada
 
 
-def montar_lado(lado: Lado, registros: list[Registro], valores: SemRepeticao) -> Json:
-    """Devolve um lado. Cada passo é [o desenho, o número, os cartões, o código, o veredito]."""
-    desenhista = Desenhista(lado.loja, registros)
-
-    def guardar_cartoes() -> int:
-        return valores.guardar([valores.guardar(cartao) for cartao in desenhista.cartoes()])
-
-    comeco = guardar_cartoes()
-    # Uma recuperação numera os passos outra vez, e a página só mostra os números de antes dela.
-    volta = next((n for n, r in enumerate(registros) if r.passo.tipo == "reinicio"), len(registros))
-    passos = [
-        [
-            valores.guardar(desenhista.passo(registro)),
-            registro.passo.numero if posicao < volta else 0,
-            guardar_cartoes(),
-            valores.guardar(registro.linha and trecho(registro.linha)),
-            valores.guardar(registro.desfecho and desenhista.veredito(registro.desfecho)),
-        ]
-        for posicao, registro in enumerate(registros)
+def montar_lado(palco: Palco, passos: int) -> Json:
+    """Devolve um lado, com as cenas até este passo."""
+    clientes = palco.clientes
+    quem_e_quem = [
+        peca("cliente", clientes.selo(id), nome, peca("id", f"({id})"))
+        for id, nome in clientes.nomes.items()
+        if clientes.varios
     ]
     return {
-        "titulo": lado.titulo,
-        "raias": valores.guardar([raia.capitalize() for raia in lado.loja.raias]),
-        "comFilas": isinstance(lado.loja, LojaSaga),
-        "clientes": list(desenhista.clientes.values()),
-        "comandos": valores.guardar(lado.comandos),
-        "comeco": comeco,
-        "passos": passos,
+        "titulo": palco.lado.titulo,
+        "clientes": quem_e_quem,
+        "comandos": palco.lado.comandos,
+        "cenas": palco.cenas[: passos + 1],
     }
 
 
 def em_linha(texto: str) -> str:
     """Devolve o HTML de um parágrafo de capitulos.py, sem o <p>."""
     seguro = html.escape(" ".join(texto.split()))
-    return re.sub(r"\*\*(.+?)\*\*", r"<b>\1</b>", seguro)
+    com_pecas = ACENDE.sub(r'<mark data-peca="\2">\1</mark>', seguro)
+    return re.sub(r"\*\*(.+?)\*\*", r"<b>\1</b>", com_pecas)
 
 
 def em_paragrafos(texto: str) -> str:
     """Devolve o HTML de um texto de capitulos.py."""
     return "\n".join(f"<p>{em_linha(paragrafo)}</p>" for paragrafo in re.split(r"\n\s*\n", texto))
-
-
-def compactar(valor: object) -> str:
-    """Devolve o JSON, sem espaços."""
-    return json.dumps(valor, ensure_ascii=False, separators=(",", ":"))
 
 
 if __name__ == "__main__":

@@ -15,7 +15,7 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 AQUI = Path(__file__).resolve().parent
-DA_IMAGEM = "#capitulo=disputa&passo=999"
+DA_IMAGEM = "#capitulo=recusa&passo=999"
 CODIGOS = {" ": 32, "PageUp": 33, "PageDown": 34, "ArrowLeft": 37, "ArrowRight": 39}
 SHIFT = 8
 
@@ -33,6 +33,11 @@ class Navegador:
         self.sessao = self.pedir("Target.attachToTarget", **aba, flatten=True)
         self.pedir("Runtime.enable")
         self.pedir("Page.enable")
+
+    def permitir_movimento(self, pode: bool) -> None:
+        """Faz o papel do sistema, que pode pedir às páginas que não tenham animações."""
+        opcao = {"name": "prefers-reduced-motion", "value": "no-preference" if pode else "reduce"}
+        self.pedir("Emulation.setEmulatedMedia", features=[opcao])
 
     def abrir(self, endereco: str, largura: int = 1366, altura: int = 768) -> None:
         """Carrega uma página, numa janela deste tamanho em pixels, e espera os scripts dela."""

@@ -1,64 +1,71 @@
 "use strict";
 
-// Nos dados, um número no lugar de um valor é a posição dele em `dados.valores` (veja gerar.py).
-const dados = JSON.parse(document.getElementById("dados").textContent);
-const valor = (numero) => dados.valores[numero];
+/** Desfaz o `SemRepeticao` de gerar.py. O último valor é o que tem todos os outros. */
+function lerOsDados() {
+  const valores = [];
+  for (const valor of JSON.parse(document.getElementById("dados").textContent)) {
+    if (valor instanceof Object) {
+      Object.keys(valor).forEach((chave) => (valor[chave] = valores[valor[chave]]));
+    }
+    valores.push(valor);
+  }
+  return valores.at(-1);
+}
+
+const dados = lerOsDados();
 const porId = (id) => document.getElementById(id);
 
 const INICIO = { id: "inicio", aba: "Início" };
 const RESUMO = { id: "resumo", aba: "Resumo" };
 const EXPLORE = { id: "explore", aba: "Explore" };
 const ROTEIRO = [INICIO, ...dados.capitulos, RESUMO, EXPLORE];
-const SINAIS = { recusa: "Ø", compensacao: "↺", espera: "○", queda: "×", reinicio: "▲" };
-const SINAIS_DO_VEREDITO = { bem: "✓", "no-meio": "…", atrapalhou: "!", errado: "✗" };
+const AMBOS = [0, 1];
+const DURACAO = { mensagem: 280, outroPasso: 90 }; // milissegundos
 
 // Onde o leitor está.
 let capitulo = INICIO;
 let cenario = dados.cenarios[0]; // este e o seguinte, só no Explore
 let falha = cenario.falhas[0];
 let quadro = 0; // a posição na lista que `quadros` devolve
+let comRaias = false;
 let comCodigo = false;
+let tocando = null; // enquanto uma tecla toca os passos, identifica essa tecla
 const apostas = new Map(); // {capítulo: a posição da opção escolhida}
 
 // --- os quadros de um capítulo ---
 
-/** Devolve o que está na tela depois de cada passo. `passos` diz quantos cada lado mostra. */
+/** Devolve o que está na tela depois de cada passo: quantos cada lado deu, e que lados aparecem. */
 function quadros() {
-  const { paradas = [], legendas = [], resposta } = capitulo === EXPLORE ? falha : capitulo;
-  const lista = [{ passos: [0, 0], andaram: [], parada: true }];
-  paradas.forEach((meta, n) => {
+  const { paradas = [], resposta } = capitulo === EXPLORE ? falha : capitulo;
+  const lista = [{ passos: [0, 0], lados: AMBOS, parada: true }];
+  for (const { passos: meta, lados = AMBOS, legenda } of paradas) {
     let passos = lista.at(-1).passos;
-    const andaram = [0, 1].filter((lado) => passos[lado] < meta[lado]);
     while (passos.some((quantos, lado) => quantos < meta[lado])) {
       passos = passos.map((quantos, lado) => Math.min(quantos + 1, meta[lado]));
-      lista.push({ passos, andaram });
+      lista.push({ passos, lados });
     }
-    Object.assign(lista.at(-1), { parada: true, legenda: legendas[n] });
-  });
+    Object.assign(lista.at(-1), { parada: true, legenda });
+  }
   if (resposta) {
-    lista.push({ passos: lista.at(-1).passos, andaram: [], parada: true, resposta });
+    lista.push({ passos: lista.at(-1).passos, lados: AMBOS, parada: true, resposta });
   }
   return lista;
 }
 
-/** Devolve os passos de um lado, com os valores no lugar dos números. */
-function passosDe(lado) {
-  return lado.passos.map(([desenho, numero, cartoes, codigo, veredito]) => ({
-    ...valor(desenho),
-    numero,
-    cartoes: valor(cartoes).map(valor),
-    codigo: valor(codigo),
-    veredito: valor(veredito),
-  }));
+function osDoisLados() {
+  return (capitulo === EXPLORE ? falha : capitulo).lados;
 }
 
-/** Devolve um passo numa frase, com quem manda e quem recebe. */
-function falar(passo, lado) {
-  const raias = valor(lado.raias);
-  const de = raias[passo.de];
-  const quem = passo.para === null ? de : `De ${de} para ${raias[passo.para]}`;
-  const cliente = passo.cliente === null ? "" : `, no pedido de ${lado.clientes[passo.cliente]}`;
-  return `${quem}${cliente}: ${passo.texto}.`;
+/** Devolve a cena de um lado depois de tantos passos. É a `Cena` de palco.py. */
+function cenaDe(lado, passos) {
+  const [palco, placar, raias, fala, viagem, codigo] = lado.cenas.at(passos);
+  return { palco, placar, raias, fala, viagem, codigo };
+}
+
+/** Devolve as cenas novas de um quadro, cada uma com a posição do seu lado. */
+function cenasNovas(lista, n) {
+  const andaram = AMBOS.filter((lado) => lista[n].passos[lado] > lista[n - 1]?.passos[lado]);
+  return andaram.map((lado) => ({ lado, ...cenaDe(osDoisLados()[lado], lista[n].passos[lado]) }));
 }
 
 // --- o desenho de um lado ---
@@ -66,115 +73,125 @@ function falar(passo, lado) {
 /** Cria um elemento. Um filho que é um texto entra como texto, e um que é falso fica de fora. */
 function criar(tag, classes, ...filhos) {
   const elemento = document.createElement(tag);
-  elemento.className = classes.filter(Boolean).join(" ");
+  elemento.className = classes || "";
   elemento.append(...filhos.filter(Boolean));
   return elemento;
 }
 
-/** Põe o elemento entre duas posições do diagrama, que vão de 0 a 1. */
-function posicionar(elemento, de, ate = de) {
-  elemento.style.setProperty("--de", `${100 * de}%`);
-  elemento.style.setProperty("--ate", `${100 * ate}%`);
+/** Desenha uma `Peca` de pecas.py, ou devolve o texto que está no lugar dela. */
+function desenhar(peca) {
+  if (typeof peca === "string") {
+    return peca;
+  }
+  const [classes, raia, lugar, ...filhos] = peca;
+  const elemento = criar("div", classes, ...filhos.map(desenhar));
+  elemento.dataset.raia = raia;
+  elemento.style.gridArea = lugar;
   return elemento;
 }
 
-function desenharCliente(lado, posicao) {
-  return criar("b", ["cliente", posicao === 1 && "segundo"], lado.clientes[posicao]);
+/** Devolve as peças que têm este nome, como "trava" ou "estoque.trava". */
+function acharPecas(onde, nome) {
+  const [classe, raia] = nome.split(".").reverse();
+  return [...onde.querySelectorAll(raia ? `.${classe}[data-raia=${raia}]` : `.${classe}`)];
 }
 
-function desenharCartao(lado, nome, cartao, anterior) {
-  const guardas = cartao.guarda.map((itens, posicao) => {
-    const cliente = lado.clientes.length > 1 && itens.length && desenharCliente(lado, posicao);
-    return criar("p", ["guarda"], cliente, ...itens.map((item) => criar("span", [], item)));
-  });
-  const mudou = String(cartao.guarda) !== String(anterior.guarda);
-  return criar(
-    "li",
-    ["cartao", mudou && "mudou", cartao.fora && "fora"],
-    criar("b", [], nome),
-    ...guardas,
-    criar("p", ["detalhe"], cartao.detalhe),
-    cartao.fora && criar("p", ["aviso", "fora"], "fora do ar"),
-    cartao.trava && criar("p", ["aviso", "trava"], `trava ${cartao.trava}`),
-    // Depois do ponto vai um espaço invisível, onde a linha pode quebrar.
-    cartao.fila && criar("p", ["aviso", "fila"], `fila: ${cartao.fila.replaceAll(".", ".\u200b")}`),
-  );
+/** A última cena entra junto, invisível, para guardar o espaço. Assim, nada pula de lugar. */
+function desenharPalco(lado, passos, cabecalho) {
+  const palco = desenhar(cenaDe(lado, passos).palco);
+  const reserva = criar("div", "grupo reserva", ...desenhar(cenaDe(lado, -1).palco).children);
+  palco.prepend(cabecalho);
+  palco.append(reserva);
+  return palco;
 }
 
-function desenharPasso(lado, passo, atual) {
-  const posicaoDa = (raia) => (raia + 0.5) / passo.cartoes.length;
-  const desenho = criar("div", [], criar("span", ["numero"], passo.numero));
-  passo.cartoes.forEach(({ trava, fila, fora }, raia) => {
-    const classes = ["raia", trava && "trava", fila && "fila", fora && "fora"];
-    desenho.append(posicionar(criar("span", classes), posicaoDa(raia)));
-  });
-  const cliente = passo.cliente !== null && desenharCliente(lado, passo.cliente);
-  const recusa = passo.tipo === "recusa" && passo.para !== null ? `${SINAIS.recusa} ` : "";
-  const rotulo = criar("p", ["rotulo"], criar("span", ["texto"], recusa + passo.texto, cliente));
-  const origem = posicaoDa(passo.de);
-  if (passo.para === null) {
-    const aDireita = origem <= 0.5;
-    rotulo.classList.add(aDireita ? "a-direita" : "a-esquerda");
-    desenho.append(
-      posicionar(criar("span", ["sinal"], SINAIS[passo.tipo] ?? "●"), origem),
-      aDireita ? posicionar(rotulo, origem, 1) : posicionar(rotulo, 0, origem),
-    );
-  } else {
-    const destino = posicaoDa(passo.para);
-    const seta = criar("span", ["seta", destino < origem && "para-a-esquerda"]);
-    const meio = (origem + destino) / 2;
-    const folga = Math.min(meio, 1 - meio); // o rótulo fica no meio da seta, sem sair do diagrama
-    desenho.append(
-      posicionar(rotulo, meio - folga, meio + folga),
-      posicionar(seta, Math.min(origem, destino), Math.max(origem, destino)),
-    );
-  }
-  desenho.setAttribute("aria-hidden", "true");
-  const fala = criar("span", ["so-para-ouvir"], falar(passo, lado));
-  return criar("li", ["passo", passo.tipo, atual && "atual"], desenho, fala);
-}
-
-function desenharVeredito({ tipo, titulo, frases }) {
-  const cabecalho = criar("h3", [], `${SINAIS_DO_VEREDITO[tipo]} ${titulo}`);
-  return criar("div", ["veredito", tipo], cabecalho, ...frases.map((f) => criar("p", [], f)));
+function desenharRaias(cenas) {
+  const [cabecalho, ...linhas] = cenas.map(({ raias }) => criar("div", "", raias));
+  const caixa = criar("pre", "raias", cabecalho, ...linhas);
+  caixa.tabIndex = 0; // para rolar com o teclado
+  caixa.role = "img";
+  caixa.ariaLabel = "Os passos, desenhados em raias. A lista deles vem a seguir.";
+  return caixa;
 }
 
 function desenharCodigo(lado, trecho) {
   const linhas = (trecho?.linhas ?? []).map(([numero, texto]) =>
-    criar("p", [numero === trecho.atual && "atual"], `${String(numero).padStart(3)}  ${texto}`),
+    criar("p", numero === trecho.atual && "atual", `${String(numero).padStart(3)}  ${texto}`),
   );
-  const onde = criar("p", ["onde"], trecho?.onde ?? "Este passo não vem de uma linha da loja.");
-  const comandos = valor(lado.comandos).map((comando) => criar("p", ["comando"], comando));
-  return criar("div", ["codigo"], onde, ...linhas, ...comandos);
+  const onde = criar("p", "onde", trecho?.onde ?? "Este passo não vem de uma linha da loja.");
+  const comandos = lado.comandos.map((comando) => criar("p", "comando", comando));
+  return criar("div", "codigo", onde, ...linhas, ...comandos);
 }
 
-/** Desenha os primeiros passos de um lado. desde: quantos ele mostrava na parada anterior. */
-function desenharLado(lado, quantos, desde, ativo) {
-  const passos = passosDe(lado).slice(0, quantos);
-  const ultimo = passos.at(-1);
-  const cartoesApos = (n) => passos[n - 1]?.cartoes ?? valor(lado.comeco).map(valor);
-  const raias = valor(lado.raias);
-  const cartoes = raias.map((nome, raia) =>
-    desenharCartao(lado, nome, cartoesApos(quantos)[raia], cartoesApos(desde)[raia]),
-  );
-  const linhas = passos.map((passo) => desenharPasso(lado, passo, ativo && passo === ultimo));
-  linhas.slice(desde).forEach((linha) => linha.classList.add("novo"));
-  const diagrama = criar("ol", ["diagrama"], ...linhas);
-  const acima = criar("small", ["acima"]);
-  diagrama.onscroll = () => {
-    const topo = diagrama.getBoundingClientRect().top;
-    const fora = linhas.filter((linha) => linha.getBoundingClientRect().top < topo - 2).length;
-    acima.textContent = fora ? `↑ mais ${fora} acima` : "";
-  };
+/** Desenha um lado depois de tantos passos. O que descansa fica só com o placar. */
+function desenharLado(lado, passos, descansa) {
+  const cenas = lado.cenas.slice(0, passos + 1).map((_, n) => cenaDe(lado, n));
+  const { placar, codigo } = cenas.at(-1);
+  const titulo = criar("h2", "", lado.titulo);
+  if (descansa) {
+    const resumo = passos ? desenhar(placar) : criar("p", "nota", "a seguir");
+    return criar("section", "lado descansa", titulo, resumo);
+  }
+  const cabecalho = criar("header", "", titulo, ...lado.clientes.map(desenhar));
   return criar(
     "section",
-    ["lado", ativo && "ativo", lado.comFilas && "com-filas"],
-    criar("h2", [], criar("span", [], lado.titulo), acima),
-    criar("ul", ["cartoes"], ...cartoes),
-    diagrama,
-    ultimo?.veredito && desenharVeredito(ultimo.veredito),
-    comCodigo && desenharCodigo(lado, ultimo?.codigo),
+    "lado",
+    ...(comRaias ? [cabecalho, desenharRaias(cenas)] : [desenharPalco(lado, passos, cabecalho)]),
+    criar("ol", "so-para-ouvir", ...cenas.slice(1).map(({ fala }) => criar("li", "", fala))),
+    desenhar(placar),
+    comCodigo && desenharCodigo(lado, codigo),
   );
+}
+
+function desenharLados(passos, aparecem) {
+  const lados = osDoisLados().map((lado, n) => desenharLado(lado, passos[n], !aparecem.includes(n)));
+  porId("lados").replaceChildren(...lados);
+  porId("lados").className = aparecem.length === 2 ? "os-dois" : "um-so";
+  document.querySelectorAll(".raias").forEach((caixa) => (caixa.scrollTop = caixa.scrollHeight));
+}
+
+// --- o movimento ---
+
+/** Faz uma mensagem sair de uma peça, andar pelo fio ou pelo arco e entrar em outra. */
+function viajar(lado, [texto, ...nomes]) {
+  const [de, fio, para] = nomes.map((nome) => acharPecas(lado, nome)[0].getBoundingClientRect());
+  const origem = lado.getBoundingClientRect();
+  const ponto = (peca, y = peca.y + peca.height / 2) => {
+    const x = Math.max(fio.left, Math.min(peca.x + peca.width / 2, fio.right));
+    return { left: `${x - origem.x}px`, top: `${y - origem.y}px` };
+  };
+  const caminho = [ponto(de), ponto(de, fio.top), ponto(para, fio.top), ponto(para)];
+  const viajante = lado.appendChild(criar("div", "mensagem viajante", texto));
+  viajante.animate(caminho, { duration: DURACAO.mensagem, fill: "forwards" });
+}
+
+/** Mostra, um a um, os quadros desde `de` até o atual. Qualquer `mostrar` interrompe. */
+async function tocar(de) {
+  const lista = quadros();
+  const esta = (tocando = Symbol());
+  for (let n = de; n < quadro && tocando === esta; n++) {
+    desenharLados(lista[n].passos, lista[quadro].lados);
+    const mensagens = cenasNovas(lista, n + 1).filter(({ viagem }) => viagem && !comRaias);
+    mensagens.forEach(({ lado, viagem }) => viajar(porId("lados").children[lado], viagem));
+    const duracao = mensagens.length ? DURACAO.mensagem : DURACAO.outroPasso;
+    await new Promise((seguir) => setTimeout(seguir, duracao));
+  }
+  if (tocando === esta) {
+    pararNoQuadro();
+  }
+}
+
+/** Desenha o quadro atual e acende as peças de que a legenda fala. */
+function pararNoQuadro() {
+  tocando = null;
+  const { passos, lados } = quadros()[quadro];
+  desenharLados(passos, lados);
+  for (const trecho of porId("legenda").querySelectorAll("mark")) {
+    for (const lado of document.querySelectorAll(".lado:not(.descansa)")) {
+      acharPecas(lado, trecho.dataset.peca).forEach((peca) => peca.classList.add("acesa"));
+    }
+  }
+  document.querySelector(".codigo .atual")?.scrollIntoView({ block: "nearest" });
 }
 
 // --- as telas ---
@@ -185,7 +202,7 @@ function mostrarIntroducao() {
   tela.querySelector(".prosa").innerHTML = capitulo.introducao;
   tela.querySelector("legend").textContent = `Aposte: ${capitulo.pergunta}`;
   const botoes = capitulo.opcoes.map((opcao, posicao) => {
-    const botao = criar("button", [], `${posicao + 1}. ${opcao}`);
+    const botao = criar("button", "", `${posicao + 1}. ${opcao}`);
     botao.setAttribute("aria-pressed", apostas.get(capitulo) === posicao);
     botao.onclick = () => apostar(posicao);
     return botao;
@@ -196,29 +213,28 @@ function mostrarIntroducao() {
 
 function mostrarResposta(legenda) {
   const aposta = apostas.get(capitulo);
-  let comeco = "A resposta é";
+  let comeco = "Resposta:";
   if (aposta === capitulo.certa) {
     comeco = "✓ Você acertou:";
   } else if (aposta !== undefined) {
-    comeco = `✗ Você apostou em “${capitulo.opcoes[aposta]}”, e a resposta é`;
+    comeco = `✗ Você apostou em “${capitulo.opcoes[aposta]}”. Resposta:`;
   }
   legenda.innerHTML = ` ${capitulo.resposta}`;
-  legenda.prepend(criar("b", [], `${comeco} “${capitulo.opcoes[capitulo.certa]}”.`));
+  legenda.prepend(criar("b", "resposta", `${comeco} ${capitulo.opcoes[capitulo.certa]}.`));
+  porId("nos-livros").querySelector(".prosa").innerHTML = capitulo.nosLivros;
 }
 
-/** Desenha os dois lados e a legenda, e devolve o que um leitor de tela deve dizer. */
+function mostrarAcertos() {
+  const acertos = [...apostas].filter(([{ certa }, aposta]) => aposta === certa).length;
+  porId("acertos").textContent = `Apostas que você acertou: ${acertos} de ${apostas.size}.`;
+  porId("acertos").hidden = !apostas.size;
+}
+
+/** Escreve a legenda, desenha os dois lados e devolve o que um leitor de tela deve dizer. */
 function mostrarHistoria(lista) {
-  const { lados } = capitulo === EXPLORE ? falha : capitulo;
-  const { passos, andaram, legenda, resposta } = lista[quadro];
-  const desde = lista.slice(0, quadro).findLast((outro) => outro.parada)?.passos ?? passos;
-  porId("lados").replaceChildren(
-    ...lados.map((lado, n) => desenharLado(lado, passos[n], desde[n], andaram.includes(n))),
-  );
-  const ultimos = andaram.map((n) => [lados[n], passosDe(lados[n])[passos[n] - 1]]);
-  const falas = ultimos.map(([lado, passo]) => `(${lado.titulo}) ${falar(passo, lado)}`).join(" ");
-  const vereditos = ultimos.flatMap(([, { veredito }]) =>
-    veredito ? [`${veredito.titulo}.`, ...veredito.frases] : [],
-  );
+  const { legenda, resposta } = lista[quadro];
+  const novas = cenasNovas(lista, quadro);
+  const falas = novas.map(({ lado, fala }) => `(${osDoisLados()[lado].titulo}) ${fala}`).join(" ");
   const caixa = porId("legenda");
   if (resposta) {
     mostrarResposta(caixa);
@@ -227,7 +243,9 @@ function mostrarHistoria(lista) {
   } else {
     caixa.textContent = falas || caixa.dataset.explore;
   }
-  return [legenda ? falas : "", caixa.textContent, ...vereditos].join(" ");
+  pararNoQuadro();
+  const vereditos = document.querySelectorAll(".lado:not(.descansa) .placar:not(.andamento)");
+  return [legenda ? falas : "", caixa.textContent, ...[...vereditos].map((v) => v.innerText)].join(" ");
 }
 
 function mostrarCabecalho() {
@@ -248,38 +266,16 @@ function mostrarControles(lista, emHistoria) {
   porId("avancar").textContent = noFim && emHistoria ? "Próximo →" : "Avançar →";
   porId("avancar").setAttribute("aria-disabled", noFim && capitulo === EXPLORE);
   porId("recuar").setAttribute("aria-disabled", capitulo === INICIO);
+  porId("ver-raias").setAttribute("aria-pressed", comRaias);
   porId("ver-codigo").setAttribute("aria-pressed", comCodigo);
-  for (const id of ["um-passo-atras", "um-passo", "ver-codigo", "sinais"]) {
-    porId(id).hidden = !emHistoria;
-  }
+  const naResposta = Boolean(lista[quadro].resposta);
+  porId("um-passo").hidden = porId("um-passo-atras").hidden = !emHistoria || naResposta;
+  porId("ver-raias").hidden = porId("ver-codigo").hidden = !emHistoria;
+  porId("nos-livros").hidden = !naResposta;
+  porId("nos-livros").open = false;
   ROTEIRO.forEach((outro, n) => {
     porId("abas").children[n].ariaCurrent = outro === capitulo ? "step" : null;
   });
-}
-
-/** Rola cada diagrama até o último passo, sem esconder nenhum dos que acabaram de chegar. */
-function rolarOsDiagramas() {
-  for (const diagrama of document.querySelectorAll(".diagrama")) {
-    const novos = [...diagrama.querySelectorAll(".novo")];
-    const altura = novos.reduce((soma, linha) => soma + linha.getBoundingClientRect().height, 0);
-    diagrama.style.setProperty("--novos", `${altura}px`);
-    diagrama.scrollTop = diagrama.scrollHeight;
-    diagrama.onscroll();
-  }
-}
-
-/** Numa janela pequena, rola a página até o lado que andou, de preferência sem cobrir os cartões. */
-function rolarAJanela() {
-  const caixa = (elemento) => elemento.getBoundingClientRect();
-  const [primeiro, segundo] = porId("lados").children;
-  const lado = document.querySelector(".lado.ativo") ?? primeiro;
-  const ateOComecoDe = (secao) => caixa(secao).top - caixa(porId("legenda")).height;
-  const ateOFimDe = (seletor) =>
-    caixa([...lado.querySelectorAll(seletor)].at(-1)).bottom - caixa(porId("controles")).top + 4;
-  const paraVerTudo = Math.min(ateOFimDe(".passo, .veredito"), ateOComecoDe(lado));
-  const indispensavel = ateOFimDe(".passo, .veredito h3, .codigo");
-  const empilhados = caixa(segundo).top > caixa(primeiro).top;
-  scrollTo(0, Math.max(paraVerTudo, indispensavel, empilhados ? ateOComecoDe(primeiro) : 0));
 }
 
 function mostrar() {
@@ -293,15 +289,15 @@ function mostrar() {
   }
   mostrarCabecalho();
   mostrarControles(lista, emHistoria);
-  scrollTo(0, 0);
+  mostrarAcertos();
+  tocando = null;
+  if (capitulo !== EXPLORE || quadro === 0) {
+    scrollTo(0, 0); // no Explore, uma janela pequena fica no lado que o leitor está olhando
+  }
   if (emHistoria) {
     porId("voz").textContent = mostrarHistoria(lista);
-    rolarOsDiagramas();
   } else {
     porId("voz").textContent = capitulo.introducao ? mostrarIntroducao() : tela.textContent;
-  }
-  if (quadro > 0) {
-    rolarAJanela();
   }
 }
 
@@ -314,9 +310,10 @@ function ir(novoCapitulo, novoQuadro) {
   quadro = novoQuadro;
   mostrar();
   const escolha = capitulo === EXPLORE ? `&cenario=${cenario.id}&falha=${falha.id}` : "";
-  const aposta = apostas.has(capitulo) ? `&aposta=${apostas.get(capitulo) + 1}` : "";
+  const numeros = dados.capitulos.map((outro) => (apostas.get(outro) ?? -1) + 1); // 0: sem aposta
+  const feitas = apostas.size ? `&apostas=${numeros.join("")}` : "";
   try {
-    history[guardar](null, "", `#capitulo=${capitulo.id}${escolha}${aposta}&passo=${quadro}`);
+    history[guardar](null, "", `#capitulo=${capitulo.id}${escolha}${feitas}&passo=${quadro}`);
   } catch {
     // Dentro de outro site, o navegador pode proibir a troca do endereço. A página segue sem ela.
   }
@@ -334,18 +331,24 @@ function abrirOEndereco() {
     cenario = achar(dados.cenarios, campos.get("cenario"));
     falha = achar(cenario.falhas, campos.get("falha"));
   }
-  if (capitulo.opcoes?.[campos.get("aposta") - 1]) {
-    apostas.set(capitulo, campos.get("aposta") - 1);
-  }
-  quadro = parseInt(campos.get("passo")) || 0;
-  mostrar();
+  dados.capitulos.forEach((outro, n) => {
+    const aposta = campos.get("apostas")?.[n] - 1;
+    if (outro.opcoes[aposta] && !apostas.has(outro)) {
+      apostas.set(outro, aposta);
+    }
+  });
+  ir(capitulo, parseInt(campos.get("passo")) || 0);
 }
 
 // --- o que o leitor faz ---
 
 /** Anda para a frente (1) ou para trás (-1), até a próxima parada ou só um passo. */
 function andar(sentido, umPassoSo = false) {
+  if (tocando && sentido > 0) {
+    return pararNoQuadro(); // a segunda tecla pula o movimento
+  }
   const lista = quadros();
+  const origem = quadro;
   let destino = quadro + sentido;
   while (lista[destino] && !lista[destino].parada && !umPassoSo) {
     destino += sentido;
@@ -353,6 +356,10 @@ function andar(sentido, umPassoSo = false) {
   const vizinho = ROTEIRO[ROTEIRO.indexOf(capitulo) + sentido];
   if (lista[destino]) {
     ir(capitulo, destino);
+    const semMovimento = matchMedia("(prefers-reduced-motion: reduce)").matches;
+    if (sentido > 0 && !lista[destino].resposta && !semMovimento) {
+      tocar(origem);
+    }
   } else if (vizinho) {
     ir(vizinho, sentido > 0 ? 0 : Infinity);
   }
@@ -373,7 +380,8 @@ function escolher() {
 function aoTeclar(evento) {
   const { key, shiftKey, target } = evento;
   const apertaUmBotao = key === " " && target.matches("button, summary");
-  if (evento.altKey || evento.ctrlKey || evento.metaKey || apertaUmBotao) {
+  const rolaAsRaias = key.startsWith("Arrow") && target.matches(".raias:focus-visible");
+  if (evento.altKey || evento.ctrlKey || evento.metaKey || apertaUmBotao || rolaAsRaias) {
     return;
   }
   const espaco = shiftKey ? -1 : 1;
@@ -395,14 +403,16 @@ function aoClicar(evento) {
 
 function criarAba(destino, posicao) {
   const partes = destino.opcoes
-    ? [`${posicao} `, criar("span", ["nome"], destino.aba)]
+    ? [`${posicao} `, criar("span", "nome", destino.aba)]
     : [destino.aba];
-  const aba = criar("button", [], ...partes);
+  const aba = criar("button", "", ...partes);
   aba.setAttribute("aria-label", aba.textContent);
   aba.onclick = () => ir(destino, 0);
   return aba;
 }
 
+porId("sem-script").remove();
+porId("controles").hidden = false;
 porId("abas").append(...ROTEIRO.map(criarAba));
 porId("cenario").append(...dados.cenarios.map(({ texto, id }) => new Option(texto, id)));
 porId("cenario").onchange = escolher;
@@ -411,6 +421,10 @@ porId("recuar").onclick = () => andar(-1);
 porId("avancar").onclick = () => andar(1);
 porId("um-passo-atras").onclick = () => andar(-1, true);
 porId("um-passo").onclick = () => andar(1, true);
+porId("ver-raias").onclick = () => {
+  comRaias = !comRaias;
+  mostrar();
+};
 porId("ver-codigo").onclick = () => {
   comCodigo = !comCodigo;
   mostrar();

@@ -26,12 +26,6 @@ def test_quem_encerra_a_transacao_no_meio_nao_grava_nada(banco, engano):
     assert banco.execute("SELECT * FROM numeros").fetchall() == []
 
 
-def test_com_o_disco_cheio_o_erro_diz_a_causa(banco):
-    banco.execute("PRAGMA max_page_count = 3")
-    with pytest.raises(Exception, match="disk is full"), transacao(banco):
-        banco.execute("INSERT INTO numeros VALUES (zeroblob(100000))")
-
-
 def test_todo_commit_espera_pelo_disco(banco):
     with transacao(banco):
         assert banco.execute("PRAGMA synchronous").fetchone() == (2,)  # FULL

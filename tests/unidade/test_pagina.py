@@ -2,12 +2,13 @@
 
 import pytest
 
-from capitulos import CAPITULOS, DECISAO, DISPUTA, ESQUERDA, RECUSA, SUCESSO, Legenda
-from escolhas import escolhas
-from gerar import PAGINA, SemRepeticao, gerar, montar_capitulo
-from lados import CENARIOS, Desenhista, visiveis
+from capitulos import CAPITULOS, DECISAO, ESQUERDA, SUCESSO, TRAVAS, Legenda
+from gerar import PAGINA, gerar, montar_capitulo
+from palco import Palco
+from simulacao.narrador import narrar
 
 
+@pytest.mark.longo
 def test_a_pagina_esta_em_dia_e_e_leve():
     em_dia = PAGINA.read_bytes() == gerar().encode()
     assert em_dia, "a página está velha. Rode: python tests/pagina/gerar.py"
@@ -41,6 +42,10 @@ def fim_do_ultimo_pedido(registros):
     return fim.partition(":")[0]
 
 
+def sins_de_estoque(registros):
+    return sum((r.passo.de, r.passo.tipo) == ("estoque", "sim") for r in registros)
+
+
 RESPOSTAS = {  # a opção certa, a medida, e o que ela dá à esquerda e à direita
     "problema": ("R$ 25,00, e não recebe nada", centavos_e_pacotes, [(0, 0), (2500, 0)]),
     "sucesso": ("Só no 2PC", pago_quando_envio_sabe, [0, 10000]),
@@ -48,11 +53,8 @@ RESPOSTAS = {  # a opção certa, a medida, e o que ela dá à esquerda e à dir
     "queda": ("Só na saga", centavos_e_pacotes, [(0, 0), (10000, 1)]),
     "sem-anotar": ("Nada no 2PC, e R$ 200,00 na saga", centavos_e_pacotes, [(0, 1), (20000, 1)]),
     "bloqueio": ("Só na saga", pacotes_antes_da_volta, [0, 1]),
-    "decisao": (
-        "Nenhum dos dois",
-        fim_do_ultimo_pedido,
-        ["cancelado", "concluido"],
-    ),
+    "decisao": ("Nenhum dos dois", fim_do_ultimo_pedido, ["cancelado", "concluido"]),
+    "travas": ("SIM às duas", sins_de_estoque, [1, 2]),
     "disputa": ("Só no 2PC", fim_do_ultimo_pedido, ["concluido", "cancelado"]),
 }
 
@@ -61,47 +63,28 @@ RESPOSTAS = {  # a opção certa, a medida, e o que ela dá à esquerda e à dir
 def test_a_resposta_de_um_capitulo_e_a_da_historia_dele(capitulo):
     certa, medir, medidas = RESPOSTAS[capitulo.id]
     assert capitulo.certa == certa
-    assert [medir(visiveis(lado)) for lado in capitulo.lados] == medidas
+    assert [medir(narrar(lado.loja)) for lado in capitulo.lados] == medidas
 
 
-def test_os_capitulos_passam_pelos_quatro_desfechos():
-    desfechos = {
-        capitulo.id: [[r.desfecho for r in visiveis(lado) if r.desfecho] for lado in capitulo.lados]
-        for capitulo in CAPITULOS
-    }
-    assert desfechos["problema"] == [["bem"], ["errado"]]
-    assert desfechos["queda"] == [["no-meio", "bem"], ["no-meio", "bem"]]
-    assert desfechos[DISPUTA.id] == [["bem"], ["atrapalhou"]]
+def test_os_capitulos_terminam_nos_cinco_vereditos():
+    lados = [lado for capitulo in CAPITULOS for lado in montar_capitulo(capitulo)["lados"]]
+    assert " ".join(lado["cenas"][-1].placar.classes.split()[1] for lado in lados) == (
+        "sem-venda errado vendido vendido sem-venda sem-venda sem-venda vendido errado errado "
+        "no-meio no-meio no-meio no-meio vendido errado vendido atrapalhou"
+    )
 
 
-def test_nas_mortes_dos_passos_8_e_9_so_o_log_e_diferente():
-    sem_decisao, com_decisao = [
-        next(r.retrato.raias for r in visiveis(lado) if r.desfecho) for lado in DECISAO.lados
-    ]
-    assert [raia for raia in sem_decisao if sem_decisao[raia] != com_decisao[raia]] == [
-        "coordenador"
-    ]
+def test_decisao_termina_com_os_mesmos_cilindros_dos_dois_lados():
+    antes, depois = [lado["cenas"][-1] for lado in montar_capitulo(DECISAO)["lados"]]
+    assert antes.palco != depois.palco and antes.palco.filhos[-1] == depois.palco.filhos[-1]
 
 
-def test_uma_compensacao_fica_no_cartao():
-    _, saga = RECUSA.lados
-    registros = visiveis(saga)
-    desenhista = Desenhista(saga.loja, registros)
-    for registro in registros:
-        desenhista.passo(registro)
-    _, _, pagamentos, _ = desenhista.cartoes()
-    assert pagamentos["guarda"] == [["−R$ 25,00", "+R$ 25,00"]]
+def test_sem_as_travas_so_o_confirmar_que_estoque_nao_cumpre_e_em_vao():
+    raias = [cena.raias for cena in Palco(TRAVAS.lados[1], com_anotacoes=False).cenas]
+    assert "".join(raias).count("em vão") == 1 and "█" not in "".join(raias)
 
 
-def test_a_geracao_para_se_o_passo_de_uma_legenda_sumiu():
-    capitulo = SUCESSO._replace(legendas=[Legenda(ESQUERDA, "estoque", "TALVEZ", "")])
-    with pytest.raises(ValueError, match="sucesso.*TALVEZ"):
-        montar_capitulo(capitulo, SemRepeticao())
-
-
-@pytest.mark.parametrize("cenario", CENARIOS)
-def test_na_escolha_livre_alguem_cai_e_nenhuma_historia_se_repete(cenario):
-    _, *com_falha = escolhas(cenario)
-    historias = {tuple(r.passo for r in visiveis(escolha.lados[0])) for escolha in com_falha}
-    assert len(historias) == len({escolha.id for escolha in com_falha}) == len(com_falha)
-    assert all("queda" in [passo.tipo for passo in historia] for historia in historias)
+@pytest.mark.parametrize("passo, texto", [("TALVEZ", ""), ("SIM", "[a trava](envio.trava)")])
+def test_a_geracao_para_se_o_passo_ou_a_peca_de_uma_legenda_sumiu(passo, texto):
+    with pytest.raises(ValueError, match=f"sucesso.*{passo}"):
+        montar_capitulo(SUCESSO._replace(legendas=[Legenda(ESQUERDA, "estoque", passo, texto)]))
