@@ -22,7 +22,7 @@ DEFEITOS = """(() => {
   const pe = caixa(document.getElementById("controles")).top;
   const seTocam = (a, b) => a.left < b.right - 1 && b.left < a.right - 1
     && a.top < b.bottom - 1 && b.top < a.bottom - 1;
-  const pecas = todos(".mensagem, .cartao, .programa, .fila, .trava, .palco h2");
+  const pecas = todos(".mensagem, .cartao, .programa, .fila, .trava, .cabecalho");
   return Object.entries({
     "fora da janela": todos("button, select, .lado, table").filter((e) => vaza(caixa(e), janela)),
     "cortado": pecas.filter((e) => e.scrollWidth > e.clientWidth + 1),

@@ -1,9 +1,9 @@
 """A prosa dos capítulos da página. Os passos, os bancos e os vereditos vêm da simulação.
 
 Depois de editar, rode `python tests/pagina/gerar.py`. Uma linha em branco separa dois parágrafos, e
-**isto** fica em negrito. [Isto](estoque.trava) acende uma peça do palco (veja pecas.py). Cada legenda
-leva um lado até o próximo passo de `quem` que começa com `o_que`. Se esse passo ou essa peça não
-existem, a geração termina com um erro.
+**isto** fica em negrito. [Isto](estoque.trava) acende uma peça do palco (veja pecas.py). Uma
+legenda leva um lado até o próximo passo de `quem` que começa com `o_que`. Se esse passo ou essa
+peça não existem, a geração termina com um erro.
 """
 
 from typing import NamedTuple
@@ -234,10 +234,11 @@ QUEDA = Capitulo(
             que vai dar. Então cai, sem dar o ack, e o evento continua na fila."""),
         Legenda(DIREITA, "pagamentos", "ack", """
             Na volta, a fila entrega o evento de novo. Pagamentos acha a anotação, então não cobra.
-            Só [publica a resposta anotada](repetido), agora com um asterisco, e dá o ack."""),
+            Só [publica a resposta anotada](repetido), marcada com um asterisco, e dá
+            o ack."""),
         Legenda(DIREITA, *VEREDITO, """
-            A saga segue, e [Ana pagou uma vez só](pagamentos.gravado). Receber o mesmo evento duas vezes, com o
-            efeito de uma, é a **idempotência**."""),
+            A saga segue, e [Ana pagou uma vez só](pagamentos.gravado). Receber o mesmo evento
+            duas vezes, com o efeito de uma, é a **idempotência**."""),
     ],
     resposta="""
         O 2PC responde no fim do prazo, com um cancelamento. A saga faz a venda, mas Ana espera
@@ -474,9 +475,9 @@ TITULO_DO_RESUMO = "Qual escolher?"
 COMPARACAO = [
     ("", "2PC", "Saga"),
     ("Alguém recusa", "quem prometeu aborta", "quem já gravou compensa"),
-    ("Um setor cai", "sem o voto, aborta; se ele prometeu, a trava fica", "o pedido espera na fila"),
+    ("Um setor cai", "sem o voto, aborta; após o SIM, a trava fica", "o pedido espera na fila"),
     ("Cai quem iniciou", "as travas ficam até ele voltar", "os outros seguem, sem concluir"),
-    ("Dois querem o mesmo", "um espera a trava do outro", "um vê o que o outro ainda pode desfazer"),
+    ("Dois querem o mesmo", "um espera pelo outro", "um vê o que o outro ainda pode desfazer"),
 ]
 CONSELHO = """
 Se tudo cabe num banco só, use um COMMIT e mais nada.

@@ -33,6 +33,8 @@ AQUI = Path(__file__).resolve().parent
 PAGINA = AQUI / "lado-a-lado.html"
 POR_TECLA = 8  # na escolha livre, quantos passos uma tecla toca, no máximo
 ACENDE = re.compile(r"\[(.+?)\]\(([\w.-]+)\)")  # [um trecho](o nome de uma peça)
+SETOR = """<div><div class="programa"><b>{}</b><span class="marca">{}</span></div>
+<div class="banco"><div class="tampa">banco</div>&nbsp;</div></div>"""
 
 Json = dict[str, Any]
 
@@ -88,7 +90,7 @@ def gerar() -> str:
 
 def prosa_sem_historia() -> dict[str, str]:
     """Devolve o HTML de cada lacuna do começo e do resumo."""
-    setores = [f"<li><b>{nome}</b> {em_linha(faz)}</li>" for nome, faz in capitulos.SETORES.items()]
+    setores = [SETOR.format(nome, em_linha(faz)) for nome, faz in capitulos.SETORES.items()]
     cabecalho, *linhas = [list(map(em_linha, linha)) for linha in capitulos.COMPARACAO]
     tabela = ["<tr><td>{}</td><th>{}</th><th>{}</th></tr>".format(*cabecalho)]
     tabela += ["<tr><th>{}</th><td>{}</td><td>{}</td></tr>".format(*linha) for linha in linhas]
@@ -189,15 +191,9 @@ def paradas_nos_vereditos(palcos: list[Palco]) -> Iterator[list[int]]:
 
 def montar_lado(palco: Palco, passos: int) -> Json:
     """Devolve um lado, com as cenas até este passo."""
-    clientes = palco.clientes
-    quem_e_quem = [
-        peca("cliente", clientes.selo(id), nome, peca("id", f"({id})"))
-        for id, nome in clientes.nomes.items()
-        if clientes.varios
-    ]
     return {
         "titulo": palco.lado.titulo,
-        "clientes": quem_e_quem,
+        "cabecalho": palco.cabecalho(),
         "comandos": palco.lado.comandos,
         "cenas": palco.cenas[: passos + 1],
     }

@@ -14,7 +14,6 @@ from lados import Lado, trecho
 from mensagens import Arcos, Fios, Viagem
 from pecas import Clientes, Peca, numero, peca
 from placar import placar
-from saga.coreografia import Evento
 from simulacao.narrador import Registro, narrar, retratar
 
 
@@ -57,8 +56,17 @@ class Palco:
         self.linhas_do_log: list[Peca] = []
         self.ultimo_numero = 0
         self.raias = Raias(loja.raias)
-        comeco = Cena(self._palco(), self._placar(None), self.raias.cabecalho())
+        de_quem = [f"{id} é o pedido de {nome}. " for id, nome in self.clientes.nomes.items()]
+        topo = f"{''.join(de_quem)}\n" if self.clientes.varios else ""
+        comeco = Cena(self._palco(), self._placar(None), topo + self.raias.cabecalho())
         self.cenas = [comeco, *map(self._encenar, self.registros)]
+
+    def cabecalho(self) -> Peca:
+        """Devolve o canto de cima do palco, com o título e o selo de cada cliente."""
+        nomes = self.clientes.nomes.items() if self.clientes.varios else ()
+        clientes = [peca("cliente", self.clientes.selo(id), nome) for id, nome in nomes]
+        lugar = "1 / 1" if isinstance(self.mensagens, Fios) else "1 / 1 / auto / 5"
+        return peca("cabecalho", peca("titulo", self.lado.titulo), *clientes, lugar=lugar)
 
     def _encenar(self, registro: Registro) -> Cena:
         passo, self.retrato = registro.passo, registro.retrato
@@ -94,7 +102,7 @@ class Palco:
     # --- os programas ---
 
     def _marcar(self, passo: Passo) -> None:
-        """Escreve na caixa de um programa o que o passo deixa nela. Uma queda e uma recusa ficam."""
+        """Guarda o que o passo deixa escrito na caixa de um programa ou no log."""
         marcas, selo = self.marcas[passo.de], self.clientes.selo(passo.pedido)
         texto = self.clientes.por_extenso(passo.texto)
         if passo.tipo == "queda":
@@ -131,9 +139,9 @@ class Palco:
         return peca(classes, peca("nome", raia.capitalize()), *marcas, de=raia, lugar=lugar)
 
     def _fila(self, setor: str, lugar: str) -> Peca:
-        ids = [Evento(id, corpo="").id_do_pedido for id in self.retrato.raias[setor].fila]
-        envelopes = [peca("envelope", self.clientes.selo(id), de=setor) for id in ids]
-        ack = peca("ack", "ack ✓", de=setor) if setor in self.deram_ack and not ids else ""
+        eventos = len(self.retrato.raias[setor].fila)
+        envelopes = [peca("envelope", peca("so-para-ouvir", "com um evento"))] * eventos
+        ack = peca("ack", "ack ✓", de=setor) if setor in self.deram_ack and not eventos else ""
         return peca("fila", "fila", *envelopes, ack, de=setor, lugar=lugar)
 
     def _programas(self) -> Iterator[Peca]:

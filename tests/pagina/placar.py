@@ -24,12 +24,12 @@ def placar(
     agora: Retrato, desfecho: Desfecho | None, fim: Retrato, quem_caiu: str, clientes: Clientes
 ) -> Peca:
     """Devolve o placar de um instante. fim: como a história termina, depois que todos voltam."""
-    tipo = desfecho or "andamento"
+    tipo: str = desfecho or "andamento"
     if tipo == "bem":
         tipo = "vendido" if agora.pacotes else "sem-venda"
     contas = [
-        peca(f"conta {classe}", peca("nota", nome), peca("valor", valor))
-        for classe, nome, valor in _contas(agora)
+        peca("conta", peca("nota", f"{nome} "), peca("valor", valor))
+        for nome, valor in _contas(agora, clientes)
     ]
     futuro = _o_que_vai_acontecer(agora, fim, quem_caiu, clientes) if tipo == "no-meio" else ""
     return peca(
@@ -40,7 +40,7 @@ def placar(
     )
 
 
-def _contas(agora: Retrato) -> Iterator[tuple[str, str, str]]:
+def _contas(agora: Retrato, clientes: Clientes) -> Iterator[tuple[str, str]]:
     travados = [
         {"estoque": f"{recurso}s", "pagamentos": "saldo"}.get(setor, "pedido")
         for setor, raia in agora.raias.items()
@@ -48,16 +48,14 @@ def _contas(agora: Retrato) -> Iterator[tuple[str, str, str]]:
         for recurso in recursos
     ]
     if travados:
-        yield "travados", "travas", ", ".join(dict.fromkeys(travados))
-    for cliente, centavos in agora.pagaram.items():
-        yield "pago", f"{cliente.capitalize()} pagou", reais(centavos)
-    if not agora.pagaram:
-        yield "pago", "cobrado", "nada"
+        yield "travas", ", ".join(dict.fromkeys(travados))
+    for cliente, centavos in (agora.pagaram or dict.fromkeys(clientes.nomes.values(), 0)).items():
+        yield f"{cliente.capitalize()} pagou", reais(centavos)
     baixas = [
         f"−{unidades({'produto': nome, 'quantidade': n})}" for nome, n in agora.sairam.items()
     ]
-    yield "baixa", "estoque", ", ".join(baixas) or "intacto"
-    yield "pacotes", "pacotes", str(agora.pacotes)
+    yield "estoque", ", ".join(baixas) or "intacto"
+    yield "pacotes", str(agora.pacotes)
 
 
 def _o_que_vai_acontecer(agora: Retrato, fim: Retrato, quem_caiu: str, clientes: Clientes) -> str:

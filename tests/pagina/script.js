@@ -97,17 +97,15 @@ function acharPecas(onde, nome) {
 }
 
 /** A última cena entra junto, invisível, para guardar o espaço. Assim, nada pula de lugar. */
-function desenharPalco(lado, passos, cabecalho) {
+function desenharPalco(lado, passos) {
   const palco = desenhar(cenaDe(lado, passos).palco);
   const reserva = criar("div", "grupo reserva", ...desenhar(cenaDe(lado, -1).palco).children);
-  palco.prepend(cabecalho);
-  palco.append(reserva);
+  palco.append(desenhar(lado.cabecalho), reserva);
   return palco;
 }
 
 function desenharRaias(cenas) {
-  const [cabecalho, ...linhas] = cenas.map(({ raias }) => criar("div", "", raias));
-  const caixa = criar("pre", "raias", cabecalho, ...linhas);
+  const caixa = criar("pre", "raias", ...cenas.map(({ raias }) => criar("div", "", raias)));
   caixa.tabIndex = 0; // para rolar com o teclado
   caixa.role = "img";
   caixa.ariaLabel = "Os passos, desenhados em raias. A lista deles vem a seguir.";
@@ -132,11 +130,12 @@ function desenharLado(lado, passos, descansa) {
     const resumo = passos ? desenhar(placar) : criar("p", "nota", "a seguir");
     return criar("section", "lado descansa", titulo, resumo);
   }
-  const cabecalho = criar("header", "", titulo, ...lado.clientes.map(desenhar));
+  titulo.className = comRaias ? "" : "so-para-ouvir"; // o palco já tem o título
   return criar(
     "section",
     "lado",
-    ...(comRaias ? [cabecalho, desenharRaias(cenas)] : [desenharPalco(lado, passos, cabecalho)]),
+    titulo,
+    comRaias ? desenharRaias(cenas) : desenharPalco(lado, passos),
     criar("ol", "so-para-ouvir", ...cenas.slice(1).map(({ fala }) => criar("li", "", fala))),
     desenhar(placar),
     comCodigo && desenharCodigo(lado, codigo),
@@ -245,7 +244,8 @@ function mostrarHistoria(lista) {
   }
   pararNoQuadro();
   const vereditos = document.querySelectorAll(".lado:not(.descansa) .placar:not(.andamento)");
-  return [legenda ? falas : "", caixa.textContent, ...[...vereditos].map((v) => v.innerText)].join(" ");
+  const placares = [...vereditos].map((placar) => placar.innerText);
+  return [legenda ? falas : "", caixa.textContent, ...placares].join(" ");
 }
 
 function mostrarCabecalho() {
