@@ -1,6 +1,6 @@
 """O RabbitMQ da loja: usa o que já responde no endereço dela ou, se nenhum responder, liga um.
 
-Um RabbitMQ ligado aqui nasce vazio, de propósito, e morre junto com o programa. (Um de verdade
+Um RabbitMQ ligado aqui nasce vazio, de propósito, e morre junto com o programa. (Em produção, ele
 guardaria as filas.) Nenhum pedido se perde, porque Pedidos publica de novo os que estão esperando.
 """
 

@@ -2,8 +2,6 @@
 
 import runpy
 import sys
-from collections.abc import Iterator
-from contextlib import contextmanager
 from unittest.mock import Mock
 
 import pytest
@@ -13,20 +11,11 @@ from comum.veredito import julgar
 from saga.validacao import conferir_servico
 from simulacao.busca import Plano
 from simulacao.casos import DE_UM_PEDIDO
+from simulacao.correcao import em_uma_linha
 from simulacao.loja_saga import ARQUIVOS, CODIGO_REAL, MODULOS, LojaSaga
 
 if hasattr(sys.__stdout__, "reconfigure"):  # no Windows, o padrão não tem os sinais do desenho
     sys.__stdout__.reconfigure(encoding="utf-8")
-
-
-@contextmanager
-def em_uma_linha(onde: str) -> Iterator[None]:
-    """Troca o traceback de um erro no bloco por uma linha, que diz onde procurar."""
-    try:
-        yield
-    except Exception as erro:
-        mensagem = f"{onde}: {type(erro).__name__}: {erro}"
-        raise pytest.fail.Exception(mensagem, pytrace=False) from None
 
 
 @pytest.fixture(autouse=True)
@@ -40,8 +29,9 @@ def a_loja_abre(monkeypatch: pytest.MonkeyPatch) -> None:
         if nome != "pedidos":  # que tem o seu próprio main
             monkeypatch.setitem(sys.modules, "principal", principal := Mock())
             with em_uma_linha(f"servico_{nome}.py, no fim"):
-                runpy.run_path(ARQUIVOS[nome], run_name="__main__")
-                if [chamada.args[:1] for chamada in principal.main.mock_calls] != [(nome,)]:
+                arquivo = runpy.run_path(ARQUIVOS[nome], run_name="__main__")
+                certos = nome, arquivo["TABELAS"], arquivo["OUVE"]
+                if [chamada.args[:3] for chamada in principal.main.mock_calls] != [certos]:
                     raise ValueError(f'termine com main("{nome}", TABELAS, OUVE, __doc__)')
     loja = LojaSaga(CODIGO_REAL, DE_UM_PEDIDO["sucesso"])
     loja.rodar(Plano())

@@ -9,7 +9,7 @@ from comum.pedido import novo_pedido
 from comum.veredito import PARTES
 from saga.coreografia import SERVICOS
 from simulacao.casos import PERTO, TODOS, Caso
-from simulacao.correcao import exigir_que_de_certo
+from simulacao.correcao import em_uma_linha, exigir_que_de_certo
 from simulacao.loja_saga import CODIGO_REAL, LojaSaga
 
 
@@ -25,8 +25,11 @@ def test_ana_ganha_um_ponto_a_cada_real():
     compras = [novo_pedido("ana", "livro", 2, PERTO), novo_pedido("ana", "caneca", 1, PERTO)]
     loja = LojaSaga(CODIGO_REAL, Caso(compras, ["concluido", "concluido"]))
     exigir_que_de_certo([loja], max_falhas=0)
-    pontos = loja.bancos["fidelidade"].execute("SELECT pedido, cliente, pontos FROM pontos")
-    assert sorted(pontos) == [("p-1", "ana", 100), ("p-2", "ana", 25)]
+    with em_uma_linha("a tabela pontos, depois de compras de R$ 100,00 e de R$ 25,00"):
+        consulta = "SELECT pedido, cliente, pontos FROM pontos ORDER BY pedido"
+        pontos = loja.bancos["fidelidade"].execute(consulta).fetchall()
+        if pontos != [("p-1", "ana", 100), ("p-2", "ana", 25)]:
+            raise ValueError(f"Ana deveria ter 100 e 25 pontos, e as linhas são {pontos}")
 
 
 def test_so_um_pedido_concluido_tem_pontos_e_ele_sempre_tem():

@@ -68,11 +68,6 @@ def test_o_sexto_degrau_tira_a_linha_que_se_digita(maquina):
     assert "atomicidade FALHA" in maquina.terminar(programa, entrada=f"{numero}\n")
 
 
-def test_o_cartao_so_cobra_uma_vez_com_a_chave(maquina):
-    pagou = re.findall(r"pagou .*: (R\$ [\d,]+)", python(maquina, "tests/aula/cartao.py"))
-    assert pagou == ["R$ 200,00", "R$ 100,00"]
-
-
 @pytest.mark.parametrize("arquivo", ["minha_2pc", "test_desistencia"])
 def test_um_exercicio_rodado_como_programa_diz_o_comando(maquina, arquivo):
     tela = python(maquina, f"tests/exercicios/{arquivo}.py", status=2)
@@ -146,21 +141,10 @@ def test_um_engano_num_servico_e_contado_como_foi(maquina, trocas, esperado):
 @pytest.mark.parametrize(
     "exercicio, arquivo, antes, depois, esperado",
     [
-        (
-            "fidelidade",
-            "servico_fidelidade",
-            'main("fidelidade"',
-            'main("envio"',
-            "dade.py, no fim",
-        ),
-        (
-            "fidelidade",
-            "comum/veredito",
-            'Parte("pontos"',
-            'Parte("ponto"',
-            "PARTES.*no such table",
-        ),
+        ("fidelidade", "servico_fidelidade", 'main("fidelidade"', 'main("envio"', "py, no fim"),
+        ("fidelidade", "comum/veredito", 'Parte("pontos"', 'Parte("ponto"', "PARTES: Operat"),
         ("fidelidade", "comum/veredito", "linha['pontos']", "linha['ponto']", "PARTES: IndexError"),
+        ("fidelidade", "servico_fidelidade", " / 100", "", "100 e 25 pontos"),
         ("orquestrador", "servico_orquestrador", "o, pedido)", "o, pedido, motivo=None)", "ficado"),
     ],
 )

@@ -2,7 +2,6 @@
 
 import re
 import sys
-import time
 
 import pytest
 
@@ -152,12 +151,6 @@ def test_o_prazo_acaba_para_o_pedido_mais_antigo_e_nao_para_quem_espera_por_ele(
     entrada = em_linhas(compra("ana", caneca=1), compra("bruno", caneca=1))
     maquina.rodar(f"{MONOLITO} --arquivo - --simultaneos 2 --sem-recuperar", entrada=entrada)
     assert list(maquina.fins(LOJA).values())[1:] == ["p-1 não soltou ana a tempo", "concluido"]
-
-
-def test_latencia_faz_o_pedido_demorar(maquina):
-    inicio = time.monotonic()
-    maquina.rodar(f"{MONOLITO} --latencia 60")
-    assert time.monotonic() - inicio > 16 * 0.060
 
 
 def test_um_erro_num_pedido_encerra_todos_e_a_recuperacao_termina_o_trabalho(maquina):

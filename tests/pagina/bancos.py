@@ -13,7 +13,7 @@ from simulacao.narrador import Raia, Retrato
 
 PROMESSAS = {
     "pedidos": "concluir",
-    "estoque": "separar",
+    "estoque": "separar {}",
     "pagamentos": "cobrar",
     "envio": "despachar",
 }
@@ -91,20 +91,19 @@ class Bancos:
         restam = self.inicial - self.retrato.sairam.get(self.produto, 0)
         prateleira = unidades({"produto": self.produto, "quantidade": restam})
         fundo = []
-        if setor == "estoque" and not raia.travas:
+        if setor == "estoque" and not raia.travas and not raia.provisorio:
             fundo.append(peca("rodape", f"há {prateleira}", de=setor))
         if setor == "pedidos" and COORDENADOR in self.retrato.raias:  # na saga, são cartões
             for fim in ("pendente", "cancelado"):
                 if ids := [id for id, como in raia.guarda.items() if como.startswith(fim)]:
                     fundo.append(peca("rodape", *map(self.clientes.selo, ids), fim, de=setor))
-        if raia.travas:
-            travado = {"estoque": prateleira, "pagamentos": "saldo"}.get(setor, "pedido")
-            fundo.append(peca("trava", *map(self.clientes.selo, raia.travas), travado, de=setor))
+        travado = {"estoque": prateleira, "pagamentos": "saldo"}.get(setor, "pedido")
+        fundo += [peca("trava", self.clientes.selo(id), travado, de=setor) for id in raia.travas]
         cartoes = [*self.cartoes[setor], *self._provisorios(setor, "provisorio", "provisório")]
         for id in raia.promessas:
-            cartoes.append(
-                self._cartao(setor, id, "promessa", "promessa", f"de {PROMESSAS[setor]}")
-            )
+            quantos = self.loja.pedidos[id]["itens"][0]["quantidade"]
+            o_que = PROMESSAS[setor].format(quantos)
+            cartoes.append(self._cartao(setor, id, "promessa", "promessa", f"de {o_que}"))
         return peca("conteudo", *cartoes, peca("fundo", *fundo))
 
 

@@ -44,8 +44,9 @@ class Capitulo(NamedTuple):
     lados: tuple[Lado, Lado]
     legendas: list[Legenda]
     resposta: str
-    nos_livros: str  # fica dobrado, ao lado da resposta
-    com_anotacoes: bool = False  # se o palco da saga mostra as anotações e os acks
+    saiba_mais: str  # fica dobrado, ao lado da resposta
+    com_anotacoes: bool = False  # se o palco da saga mostra as anotações
+    cena_da_resposta: int = -1  # a posição da legenda cuja cena a resposta mostra
 
 
 TITULO = "Uma compra, quatro bancos de dados"
@@ -73,7 +74,7 @@ PROBLEMA = Capitulo(
 
         Carla pede uma caneca de R$ 25,00, mas Envio não entrega no CEP dela. Vamos tentar a
         compra em duas lojas. Na primeira, os quatro setores dividem um banco. Na segunda, cada
-        um tem o seu.""",
+        um tem o seu e faz o COMMIT assim que termina a sua parte.""",
     pergunta="Com quatro bancos, quanto Carla paga?",
     opcoes=["Nada", "R$ 25,00, mas recebe de volta", "R$ 25,00, e não recebe nada"],
     certa="R$ 25,00, e não recebe nada",
@@ -83,8 +84,8 @@ PROBLEMA = Capitulo(
     ),
     legendas=[
         Legenda(ESQUERDA, "pagamentos", "feito", """
-            O **coordenador** chama um setor de cada vez. Cada um faz a sua parte no banco, que é o
-            cilindro. Como ainda não houve COMMIT, [tudo isso é provisório](provisorio)."""),
+            O **coordenador** troca mensagens com um setor de cada vez, na ordem dos números. Como
+            ainda não houve COMMIT, [o que eles fizeram no banco é provisório](provisorio)."""),
         Legenda(ESQUERDA, "coordenador", "ROLLBACK", """
             Envio recusa, e um ROLLBACK [descarta a transação inteira](descartado). Carla não paga
             nada."""),
@@ -98,7 +99,7 @@ PROBLEMA = Capitulo(
     resposta="""
         Cada banco é atômico sozinho, mas a compra inteira não é. Esse é o problema que o 2PC e
         a saga atacam.""",
-    nos_livros="""
+    saiba_mais="""
         Uma transação que passa por vários bancos é uma **transação distribuída**. Fazer todos
         chegarem ao mesmo fim é o problema da **confirmação atômica** (atomic commitment).
 
@@ -115,8 +116,9 @@ SUCESSO = Capitulo(
         confirmação em duas fases. Na fase 1, todos os setores prometem fazer a sua parte. Só na
         fase 2 alguém cumpre.
 
-        A segunda usa uma **saga**, e não tem coordenador. Cada setor faz a sua parte, com
-        COMMIT, e avisa o próximo. A ordem é Pedidos, Estoque, Pagamentos e Envio.
+        A segunda usa uma **saga**, em que cada setor faz logo a sua parte, com COMMIT. A nossa é
+        **coreografada**, ou seja, não tem coordenador. Cada setor avisa o próximo, na ordem
+        Pedidos, Estoque, Pagamentos e Envio.
 
         Ana pede 2 livros, que custam R$ 100,00, e nada dá errado.""",
     pergunta="Em qual loja Envio fica sabendo do pedido antes de Ana pagar?",
@@ -125,20 +127,21 @@ SUCESSO = Capitulo(
     lados=(no_2pc("sucesso"), na_saga("sucesso")),
     legendas=[
         Legenda(ESQUERDA, "estoque", "SIM", """
-            Na fase 1, o coordenador manda **preparar**, e cada setor vota SIM ou NÃO. Antes de
-            dizer SIM, o setor grava [uma **promessa**](promessa) no seu banco."""),
+            Na fase 1, o coordenador manda **preparar**, e cada setor vota SIM ou NÃO. Quem
+            diz SIM grava antes [uma **promessa**](promessa) e fica **em dúvida** até saber a
+            decisão."""),
         Legenda(ESQUERDA, "envio", "SIM", """
-            Quem promete põe [uma **trava**](trava) no que o pedido usa, e outro pedido que queira
-            o mesmo tem de esperar. Envio já votou, e Ana ainda não pagou."""),
+            Quem promete põe [uma **trava**](trava) nas linhas da tabela que vai mudar, como a dos
+            100 livros. Outro pedido que precise delas tem de esperar. Ana ainda não pagou."""),
         Legenda(ESQUERDA, "coordenador", "CONFIRMAR", """
             Com quatro SIM, o coordenador decide e grava a decisão num arquivo, [o **log**](log).
             Daqui em diante, a compra não tem volta."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
-            Na fase 2, o coordenador manda **confirmar**. Cada setor cumpre a promessa,
-            [faz o seu COMMIT](gravado) e solta a trava."""),
+            Na fase 2, o coordenador manda **confirmar**, do último ao primeiro. Cada setor cumpre
+            a promessa, [faz o seu COMMIT](gravado) e solta a trava."""),
         Legenda(DIREITA, "pedidos", "pedido.criado", """
             Na saga, Pedidos grava o pedido e publica um **evento**, que é a notícia do que fez.
-            O evento espera na [**fila** de Estoque](estoque.fila), que outro programa guarda."""),
+            O evento espera na [**fila** de Estoque](estoque.fila), que fica fora dos setores."""),
         Legenda(DIREITA, "envio", "recebe", """
             Estoque reserva os livros, e Pagamentos cobra. Quando o evento chega a Envio,
             [a cobrança já teve o seu COMMIT](pagamentos.gravado), e nada está travado."""),
@@ -148,9 +151,9 @@ SUCESSO = Capitulo(
     resposta="""
         No 2PC, [Envio vota](envio.sim) antes de qualquer cobrança. Na saga, cada setor grava
         primeiro e só depois avisa o próximo.""",
-    nos_livros="""
-        No 2PC, os setores são os **participantes**. Na saga, são **serviços**, e uma saga sem
-        coordenador é **coreografada**. As filas ficam num **broker**, como o RabbitMQ.
+    saiba_mais="""
+        No 2PC, os setores são os **participantes**. Na saga, são **serviços**, e as filas ficam num
+        **broker**, como o RabbitMQ. Também há sagas **orquestradas**, em que um serviço comanda.
 
         Os nossos participantes só conferem, travam e prometem (Pedidos também grava o pedido
         como pendente). Um banco de verdade já altera os dados antes de votar e só segura o
@@ -182,7 +185,7 @@ RECUSA = Capitulo(
         Legenda(ESQUERDA, "pedidos", "feito", """
             O coordenador manda abortar. Cada um [descarta a promessa](descartado) e solta a trava.
             A caneca e o dinheiro nunca saíram do lugar."""),
-        Legenda(DIREITA, "envio", "recusa", """
+        Legenda(DIREITA, "envio", "ack", """
             Na saga, quando Envio recusa, a caneca já está reservada, e
             [Carla já pagou](pagamentos.gravado), como no primeiro capítulo."""),
         Legenda(DIREITA, *VEREDITO, """
@@ -190,16 +193,18 @@ RECUSA = Capitulo(
             um com um COMMIT novo, e Pedidos cancela."""),
     ],
     resposta="""
-        O saldo termina igual. Mas [a saga cobrou e devolveu](pagamentos.gravado), e alguém teve
-        de programar cada compensação.""",
-    nos_livros="""
+        O saldo termina igual. Mas, com os passos nesta ordem,
+        [a saga cobrou e devolveu](pagamentos.gravado), e alguém teve de programar isso.""",
+    saiba_mais="""
         Uma compensação não pode recusar. Se falha, é tentada de novo até dar certo.
 
         Um pacote despachado não volta, então Envio é o **pivô** da saga. Os passos antes dele têm
-        compensação, e os que vêm depois não podem recusar.
+        compensação, e os que vêm depois não podem recusar. Conferir o CEP antes de cobrar pouparia
+        Carla do estorno.
 
         O log fica vazio porque um pedido sem decisão gravada conta como abortado. É a **presunção
-        de aborto**. Nos livros, ela dispensa até o “feito” de quem aborta.""",
+        de aborto**. Na versão original, ela dispensa até o “feito” de quem aborta. O “cancelado”
+        de Pedidos não é uma parte da compra. É só o registro de que ela não aconteceu.""",
 )
 
 QUEDA = Capitulo(
@@ -211,7 +216,7 @@ QUEDA = Capitulo(
         banco dele continua lá.
 
         O coordenador só espera um voto até um prazo (**timeout**), e depois conta o silêncio como
-        NÃO. Já uma fila guarda o evento até o serviço avisar que terminou. Esse aviso é o **ack**.
+        NÃO. Já uma fila guarda o evento até o setor avisar que terminou. Esse aviso é o **ack**.
 
         Ana pede 2 livros. Pagamentos grava, cai antes de responder e só volta bem mais tarde.""",
     pergunta="Em qual loja Ana acaba recebendo os livros?",
@@ -225,30 +230,29 @@ QUEDA = Capitulo(
             [o silêncio](silencio) como NÃO."""),
         Legenda(ESQUERDA, "pedidos", "feito", """
             O pedido é cancelado, mas [a promessa e a trava de Pagamentos](pagamentos.banco)
-            continuam no banco. Quem prometeu e não conhece a decisão está **em dúvida**."""),
+            continuam no banco, porque ele ainda não sabe a decisão."""),
         Legenda(ESQUERDA, "pagamentos", "feito", """
             Pagamentos volta. Como [o log](log) não tem CONFIRMAR, o coordenador manda abortar.
-            Pôr tudo em ordem depois de uma queda é a **recuperação**."""),
+            Essa arrumação depois de uma queda é a **recuperação**, com os passos R1 a R3."""),
         Legenda(DIREITA, "pagamentos", "Pagamentos cai", """
             Na saga, Pagamentos cobra e, no mesmo COMMIT, [anota a resposta](pagamentos.anotacao)
             que vai dar. Então cai, sem dar o ack, e o evento continua na fila."""),
         Legenda(DIREITA, "pagamentos", "ack", """
-            Na volta, a fila entrega o evento de novo. Pagamentos acha a anotação, então não cobra.
-            Só [publica a resposta anotada](repetido), marcada com um asterisco, e dá
-            o ack."""),
+            Na volta, [Pagamentos recebe o mesmo evento de novo](de-novo). Como acha a anotação, não
+            cobra. Só publica a resposta anotada (o asterisco marca isso) e dá o ack."""),
         Legenda(DIREITA, *VEREDITO, """
             A saga segue, e [Ana pagou uma vez só](pagamentos.gravado). Receber o mesmo evento
             duas vezes, com o efeito de uma, é a **idempotência**."""),
     ],
     resposta="""
-        O 2PC responde no fim do prazo, com um cancelamento. A saga faz a venda, mas Ana espera
-        sem prazo, e já cobrada.""",
-    nos_livros="""
+        O nosso coordenador cancela no fim do prazo e não tenta de novo. A saga faz a venda, mas
+        Ana espera sem prazo, e já cobrada.""",
+    saiba_mais="""
         O silêncio só conta como NÃO na fase 1. Na fase 2, a decisão já foi tomada, e o
         coordenador repete o aviso até ouvir “feito”.
 
-        O 2PC não obriga a perder a venda. O coordenador poderia tentar o pedido outra vez, e o
-        nosso não tenta.
+        O 2PC não obriga a perder a venda, porque o pedido poderia ser tentado outra vez. E a saga
+        depende do broker. Se ele cai, todos os pedidos esperam.
 
         As anotações são a **caixa de entrada** (inbox) e a **caixa de saída** (outbox) numa tabela
         só. Um serviço que as usa é um **consumidor idempotente**.""",
@@ -297,7 +301,7 @@ SEM_ANOTAR = Capitulo(
     resposta="""
         As duas lojas só resistem a uma queda porque gravam o que vão precisar lembrar. O 2PC grava
         a decisão, e a saga, a resposta.""",
-    nos_livros="""
+    saiba_mais="""
         Gravar a decisão antes de avisar é a regra do **log antecipado** (write-ahead). A gravação
         é **forçada**, ou seja, o coordenador espera ela chegar ao disco.
 
@@ -322,11 +326,11 @@ BLOQUEIO = Capitulo(
         no_2pc("sucesso", cair_em=4),
         na_saga("sucesso", pedidos_cai_apos="p-1:estoque.reservado"),
     ),
+    com_anotacoes=True,
     legendas=[
         Legenda(ESQUERDA, "coordenador", "Coordenador morre", """
-            Estoque prometeu e espera a decisão. Ana pediu 2, mas
-            [os 100 livros ficam travados](estoque.trava) para qualquer outro pedido. Esse é o
-            **bloqueio** do 2PC."""),
+            Estoque prometeu e não pode decidir sozinho. Essa espera sem prazo é o **bloqueio** do
+            2PC. Enquanto ela dura, [ninguém compra nenhum dos 100 livros](estoque.trava)."""),
         Legenda(DIREITA, "pedidos", "Pedidos morre", """
             Na saga, Pedidos cai no mesmo ponto. Os 2 livros de Ana estão reservados, e
             [os outros 98](estoque.rodape) não estão travados."""),
@@ -337,7 +341,7 @@ BLOQUEIO = Capitulo(
     resposta="""
         Ana está sem resposta nas duas lojas. O 2PC [segura os livros](estoque.trava). A saga
         seguiu, mas teria parado se caísse o próximo a agir.""",
-    nos_livros="""
+    saiba_mais="""
         Perguntar aos outros participantes (a **terminação cooperativa**) ajudaria aqui. Pagamentos
         ainda não votou, então todos poderiam abortar. Os nossos só falam com o coordenador. O
         próximo capítulo mostra o caso em que nem perguntar adianta.
@@ -366,21 +370,21 @@ DECISAO = Capitulo(
     legendas=[
         Legenda(AMBOS, "envio", "SIM", "Até [o último SIM](envio.sim), os dois lados são iguais."),
         Legenda(AMBOS, "coordenador", "Coordenador morre", """
-            O coordenador cai. A única diferença está [no log](log), que os setores não veem. Um
-            pedido vai ser cancelado, e o outro, concluído."""),
+            O coordenador cai. A única diferença está [no log](log), que os setores não veem."""),
+        Legenda(AMBOS, *VEREDITO, """
+            Na volta, [a recuperação](recuperacao) segue o log. Sem a decisão, aborta. Com ela,
+            confirma, e a venda é salva."""),
     ],
+    cena_da_resposta=1,
     resposta="""
-        [Estoque vê o mesmo nos dois casos](estoque.banco). Se confirmar, erra no primeiro, e se
-        abortar, erra no segundo. Só resta esperar.""",
-    nos_livros="""
+        Volte ao instante da queda. [Estoque vê o mesmo nos dois casos](estoque.banco), e os outros
+        setores também. Qualquer escolha erraria num deles, então só resta esperar.""",
+    saiba_mais="""
         Perguntar aos outros participantes só ajuda se algum sabe a decisão ou ainda não votou SIM.
         Aqui, todos estão em dúvida.
 
         Quem desiste assim mesmo toma uma **decisão heurística** e arrisca a atomicidade. Na
-        prática, o remédio é replicar o log do coordenador por **consenso** (Paxos, Raft).
-
-        Para ver a recuperação confirmar, escolha em Explore “O coordenador cai depois de
-        decidir”.""",
+        prática, o remédio é replicar o log do coordenador por **consenso** (Paxos, Raft).""",
 )
 
 TRAVAS = Capitulo(
@@ -411,13 +415,13 @@ TRAVAS = Capitulo(
             Sem a trava, ninguém espera. Estoque vê 50 canecas nas duas vezes e
             [promete 30 a cada uma](estoque.promessa)."""),
         Legenda(DIREITA, *VEREDITO, """
-            O coordenador confirma os dois pedidos. Carla já pagou, mas só restam 20 canecas, e
-            [Estoque não tem como cumprir o SIM](quebrou)."""),
+            O coordenador confirma os dois pedidos. Envio despacha, e Carla paga, mas só restam 20
+            canecas, e [Estoque não tem como cumprir o SIM](quebrou)."""),
     ],
     resposta="""
-        As duas fases não bastam. É a trava que mantém a promessa de pé, e o preço é
-        [a espera](espera) de quem quer o mesmo produto.""",
-    nos_livros="""
+        Quem separa um pedido do outro é a trava, e não as duas fases. O preço é [a
+        espera](espera).""",
+    saiba_mais="""
         O 2PC dá a atomicidade. O isolamento vem de pegar as travas antes de usar os dados e só
         soltá-las no fim, que é o **travamento em duas fases** estrito (strict two-phase locking,
         2PL). Apesar do nome, é outro protocolo.
@@ -432,8 +436,8 @@ DISPUTA = Capitulo(
     titulo="Os dois últimos notebooks",
     introducao="""
         Dois pedidos ao mesmo tempo deveriam terminar como se um tivesse vindo depois do outro.
-        Essa garantia é o **isolamento**. O 2PC volta a ter as travas. A saga não tem nenhuma, e
-        cada reserva sai da prateleira na hora.
+        Essa garantia é o **isolamento**. O 2PC volta a ter as travas. A nossa saga não tem nenhuma,
+        e cada reserva sai da prateleira na hora.
 
         Restam 2 notebooks. Carla pede os dois, mas não tem saldo. Logo atrás, antes de Pagamentos
         recusar Carla, chega Ana, que também pede os dois e pode pagar.""",
@@ -448,17 +452,19 @@ DISPUTA = Capitulo(
             [A promessa de Carla é abortada](estoque.descartado), sem ter tirado nada da prateleira.
             Só então Estoque promete os notebooks a Ana."""),
         Legenda(ESQUERDA, *VEREDITO, "Os outros também dizem SIM, e [Ana leva](envio.gravado)."),
-        Legenda(DIREITA, "estoque", "recusa", """
+        Legenda(DIREITA, "estoque", "ack", """
             Na saga, Estoque [reserva para Carla](estoque.gravado) sem saber se ela pode pagar. Ana
             vem logo atrás, encontra a prateleira vazia e é recusada."""),
         Legenda(DIREITA, *VEREDITO, """
             Só depois Pagamentos recusa Carla, e [os notebooks voltam](compensacao). Ana viu o
-            trabalho de uma saga que ainda ia voltar atrás, o que é uma **leitura suja**."""),
+            trabalho de uma saga que ainda ia voltar atrás, uma **leitura suja**
+            entre sagas."""),
     ],
     resposta="""
-        Com um pedido depois do outro, em qualquer ordem, Ana levaria os notebooks. A saga não tem
-        isolamento, e [ninguém levou](estoque.rodape).""",
-    nos_livros="""
+        Com um pedido depois do outro, em qualquer ordem, Ana levaria os notebooks. Esta
+        saga não isola
+        nada, e [ninguém levou](estoque.rodape).""",
+    saiba_mais="""
         A reserva que Ana viu já tinha COMMIT, então o banco de Estoque não fez nenhuma leitura
         suja. O termo, que é de Richardson, fala da saga inteira, que ainda não tinha terminado.
 
@@ -473,21 +479,21 @@ CAPITULOS = [PROBLEMA, SUCESSO, RECUSA, QUEDA, SEM_ANOTAR, BLOQUEIO, DECISAO, TR
 
 TITULO_DO_RESUMO = "Qual escolher?"
 COMPARACAO = [
-    ("", "2PC", "Saga"),
+    ("", "2PC com travas", "Saga coreografada"),
     ("Alguém recusa", "quem prometeu aborta", "quem já gravou compensa"),
-    ("Um setor cai", "sem o voto, aborta; após o SIM, a trava fica", "o pedido espera na fila"),
+    ("Um setor cai", "sem o voto, aborta; após o SIM, a trava fica", "quem precisa dele espera"),
     ("Cai quem iniciou", "as travas ficam até ele voltar", "os outros seguem, sem concluir"),
     ("Dois querem o mesmo", "um espera pelo outro", "um vê o que o outro ainda pode desfazer"),
 ]
 CONSELHO = """
 Se tudo cabe num banco só, use um COMMIT e mais nada.
 
-Escolha o **2PC** se ninguém pode ver uma compra que ainda vai ser desfeita. Você precisa controlar
-todos os bancos e ter uma rede rápida, porque cada mensagem lenta prolonga as travas.
+Escolha o **2PC**, com travas, se ninguém pode agir sobre o que ainda vai ser desfeito. Você precisa
+controlar todos os bancos e ter uma rede rápida, porque cada mensagem lenta prolonga as travas.
 
 Escolha a **saga** se os passos demoram ou são de equipes diferentes. Você vai programar as
 compensações e o isolamento que faltar."""
 
 EXPLORE = """
 Escolha um pedido e uma falha e avance. As duas lojas andam juntas. Para começar, faça
-Pagamentos cair depois de responder."""
+Pagamentos cair depois de responder. (Se Pedidos cai, ele publica de novo o que está pendente.)"""

@@ -54,9 +54,8 @@ class SemRepeticao:
         if not isinstance(valor, Peca):
             return self._guardar(valor)
         if valor not in self.pecas:
-            self.pecas[valor] = self._guardar(
-                [valor.classes, valor.raia, valor.lugar, *valor.filhos]
-            )
+            molde = valor.classes, valor.raia, valor.lugar  # muitas peças só mudam nos filhos
+            self.pecas[valor] = self._guardar([molde, *valor.filhos])
         return self.pecas[valor]
 
     def _guardar(self, valor: object) -> int:
@@ -110,11 +109,11 @@ def montar_capitulo(capitulo: Capitulo) -> Json:
     """Devolve um capítulo, com as duas histórias e uma parada em cada legenda."""
     palcos = [Palco(lado, capitulo.com_anotacoes) for lado in capitulo.lados]
     paradas = list(paradas_nas_legendas(capitulo, palcos))
-    fim = paradas[-1]["passos"]
+    fim, da_resposta = paradas[-1]["passos"], paradas[capitulo.cena_da_resposta]["passos"]
     onde = f"capitulos.py, no fim de {capitulo.id}"
     if not all(palco.registros[passos - 1].desfecho for palco, passos in zip(palcos, fim)):
         raise ValueError(f"{onde}: falta a legenda que leva a um veredito")
-    conferir_as_pecas(capitulo.resposta, palcos, fim, AMBOS, onde)
+    conferir_as_pecas(capitulo.resposta, palcos, da_resposta, AMBOS, onde)
     return {
         "id": capitulo.id,
         "aba": capitulo.aba,
@@ -124,7 +123,8 @@ def montar_capitulo(capitulo: Capitulo) -> Json:
         "opcoes": capitulo.opcoes,
         "certa": capitulo.opcoes.index(capitulo.certa),
         "resposta": em_linha(capitulo.resposta),
-        "nosLivros": em_paragrafos(capitulo.nos_livros),
+        "passosDaResposta": da_resposta,
+        "saibaMais": em_paragrafos(capitulo.saiba_mais),
         "lados": [montar_lado(palco, passos) for palco, passos in zip(palcos, fim)],
         "paradas": paradas,
     }

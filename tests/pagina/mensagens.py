@@ -15,7 +15,7 @@ Viagem = tuple[
     str, str, str, str
 ]  # o texto de uma mensagem, e as peças de, por e para onde ela vai
 FAIXAS = {"fase1": "fase 1: votar", "fase2": "fase 2: avisar", "recuperacao": "recuperação"}
-RESPONDEM = ("sim", "recusa", "feito")
+RESPONDEM = ("sim", "recusa", "espera", "feito")
 
 
 class Fios:
@@ -62,7 +62,7 @@ class Fios:
             mensagens.append(
                 peca(
                     f"{classes} {'respondida' if respondida and passo.para else ''}",
-                    numero(passo.numero),
+                    numero(passo.numero, na_recuperacao=faixa == "recuperacao"),
                     self.clientes.selo(passo.pedido),
                     curto.get(passo.tipo, passo.texto.partition(" ")[0]),
                     de=setor,

@@ -16,6 +16,8 @@ from pecas import Clientes, Peca, numero, peca
 from placar import placar
 from simulacao.narrador import Registro, narrar, retratar
 
+REPETICAO = {"recebe-de-novo": "recebeu de novo", "releitura": "recebeu de novo, já anotado"}
+
 
 class Cena(NamedTuple):
     """Como um lado fica depois de um passo. script.js lê os campos nesta ordem."""
@@ -31,7 +33,7 @@ class Cena(NamedTuple):
 class Palco:
     """Roda a história de um lado. cenas[n] é a que vem depois de n `registros`.
 
-    com_anotacoes: se as anotações e os acks da saga aparecem. Eles só importam quando alguém cai.
+    com_anotacoes: se as da saga aparecem. Como os acks, elas só importam quando alguém cai.
     """
 
     def __init__(self, lado: Lado, com_anotacoes: bool):
@@ -40,7 +42,7 @@ class Palco:
         self.registros = narrar(loja)
         loja.recomecar(loja.plano, loja.observador)
         self.retrato = self.gravado = retratar(loja)  # `gravado` não tem o que é provisório
-        self.com_anotacoes = com_anotacoes
+        self.alguem_cai = any(registro.passo.tipo == "queda" for registro in self.registros)
         self.clientes = Clientes({id: p["cliente"].capitalize() for id, p in loja.pedidos.items()})
         self.bancos = Bancos(loja, self.retrato, self.clientes, com_anotacoes)
         self.setores = self.bancos.setores
@@ -97,7 +99,7 @@ class Palco:
             quem += f", no pedido de {passo.pedido}"
         nota = f" ({passo.nota})" if passo.nota else ""
         texto = passo.texto + nota.replace("trava p-", "trava o pedido de p-")
-        return self.clientes.por_extenso(f"{quem}: {texto}.")
+        return self.clientes.por_extenso(f"{texto}." if quem in texto else f"{quem}: {texto}.")
 
     # --- os programas ---
 
@@ -116,16 +118,15 @@ class Palco:
             marcas[passo.pedido] = peca("marca motivo", selo, motivo, de=passo.de)
         elif passo.tipo == "problema":
             marcas[passo.pedido] = peca("marca quebrou", selo, texto, de=passo.de)
-        elif passo.tipo == "releitura":
-            marcas["releitura"] = peca("marca releitura", "achou a anotação", de=passo.de)
+        elif passo.tipo in REPETICAO:
+            marcas["repeticao"] = peca("marca de-novo", REPETICAO[passo.tipo], de=passo.de)
         elif passo.tipo == "log" and passo.nota:
             linha = peca("valor", numero(passo.numero), selo, passo.texto)
             self.linhas_do_log.append(peca("cartao gravado", linha))
         elif passo.tipo in ("log", "rollback"):
-            marcas["decisao"] = peca(
-                "marca decisao", numero(passo.numero), selo, texto, de=passo.de
-            )
-        elif passo.tipo == "ack" and self.com_anotacoes:
+            qual = numero(passo.numero, na_recuperacao=True)
+            marcas["decisao"] = peca("marca", qual, selo, texto)
+        elif passo.tipo == "ack" and self.alguem_cai:
             self.deram_ack.add(passo.de)
         self.ultimo_numero = passo.numero or self.ultimo_numero
 
@@ -133,7 +134,7 @@ class Palco:
         marcas = list(self.marcas[raia].values())
         if raia == self.fora_do_ar:
             marcas = [peca("marca", "× fora do ar")]
-        elif self.fora_do_ar and self.retrato.raias[raia].promessas:
+        if set(self.retrato.raias[raia].promessas) - set(self.marcas[raia]):  # e não a quebrou
             marcas.append(peca("marca duvida", "em dúvida", de=raia))
         classes = f"programa {'fora' if raia == self.fora_do_ar else ''}"
         return peca(classes, peca("nome", raia.capitalize()), *marcas, de=raia, lugar=lugar)

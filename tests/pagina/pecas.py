@@ -29,9 +29,9 @@ def peca(classes: str, *filhos: Peca | str, de: str = "", lugar: str = "") -> Pe
     return Peca(classes.strip(), tuple(filter(None, filhos)), de, lugar)
 
 
-def numero(posicao: int) -> Peca | str:
-    """Devolve o número de um passo, ou "" se é 0."""
-    return peca("numero", str(posicao)) if posicao else ""
+def numero(posicao: int, na_recuperacao: bool = False) -> Peca | str:
+    """Devolve o número de um passo, ou "" se é 0. A recuperação conta de novo: R1, R2..."""
+    return peca("numero", f"{'R' if na_recuperacao else ''}{posicao}") if posicao else ""
 
 
 class Clientes:
@@ -45,7 +45,7 @@ class Clientes:
         """Devolve a inicial do cliente, ou "" se a história tem um cliente só."""
         if not self.varios or id not in self.nomes:
             return ""
-        primeiro = id == next(iter(self.nomes))
+        primeiro = self.nomes[id] == min(self.nomes.values())  # Ana tem sempre o mesmo selo
         return peca("selo" if primeiro else "selo segundo", self.nomes[id][0])
 
     def por_extenso(self, texto: str) -> str:

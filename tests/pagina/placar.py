@@ -27,6 +27,9 @@ def placar(
     tipo: str = desfecho or "andamento"
     if tipo == "bem":
         tipo = "vendido" if agora.pacotes else "sem-venda"
+    titulo = TITULOS[tipo]
+    if tipo == "vendido" and clientes.varios:
+        titulo += f" a {' e a '.join(map(str.capitalize, agora.pagaram))}"
     contas = [
         peca("conta", peca("nota", f"{nome} "), peca("valor", valor))
         for nome, valor in _contas(agora, clientes)
@@ -34,7 +37,7 @@ def placar(
     futuro = _o_que_vai_acontecer(agora, fim, quem_caiu, clientes) if tipo == "no-meio" else ""
     return peca(
         f"placar {tipo}",
-        peca("veredito", TITULOS[tipo]),
+        peca("veredito", titulo),
         *contas,
         futuro and peca("futuro", futuro),
     )
@@ -62,11 +65,14 @@ def _o_que_vai_acontecer(agora: Retrato, fim: Retrato, quem_caiu: str, clientes:
     mudancas = []
     for id, nome in clientes.nomes.items():
         a_pagar = fim.pagaram.get(nome.lower(), 0) - agora.pagaram.get(nome.lower(), 0)
+        paga = "paga de novo" if nome.lower() in agora.pagaram else "paga"
         if a_pagar:
-            mudancas.append(f"{nome} {'paga' if a_pagar > 0 else 'recebe o estorno'}")
+            mudancas.append(f"{nome} {paga if a_pagar > 0 else 'recebe o estorno'}")
         antes, depois = (estado(retrato.raias["pedidos"].guarda[id]) for retrato in (agora, fim))
         if antes != depois:
-            mudancas.append(f"o pedido de {nome} é {depois}")
+            mudancas.append(f"o pedido{f' de {nome}' if clientes.varios else ''} é {depois}")
+    if a_sair := sum(fim.sairam.values()) - sum(agora.sairam.values()):
+        mudancas.append("o estoque baixa" if a_sair > 0 else "a reserva é devolvida")
     if fim.pacotes > agora.pacotes:
         mudancas.append("o pacote sai")
     if any(raia.travas for raia in agora.raias.values()):
@@ -76,4 +82,4 @@ def _o_que_vai_acontecer(agora: Retrato, fim: Retrato, quem_caiu: str, clientes:
     em_duvida = {id for raia in agora.raias.values() for id in raia.promessas}
     decidido = any(agora.raias[COORDENADOR].guarda[id] == "CONFIRMAR" for id in em_duvida)
     quem = "o coordenador" if quem_caiu == COORDENADOR else quem_caiu.capitalize()
-    return f"{'A decisão está no log. ' if decidido else ''}Quando {quem} voltar, {lista}."
+    return f"{'Está decidido, e falta cumprir. ' if decidido else ''}Quando {quem} voltar, {lista}."

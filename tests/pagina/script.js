@@ -36,7 +36,7 @@ const apostas = new Map(); // {capítulo: a posição da opção escolhida}
 
 /** Devolve o que está na tela depois de cada passo: quantos cada lado deu, e que lados aparecem. */
 function quadros() {
-  const { paradas = [], resposta } = capitulo === EXPLORE ? falha : capitulo;
+  const { paradas = [], resposta, passosDaResposta } = capitulo === EXPLORE ? falha : capitulo;
   const lista = [{ passos: [0, 0], lados: AMBOS, parada: true }];
   for (const { passos: meta, lados = AMBOS, legenda } of paradas) {
     let passos = lista.at(-1).passos;
@@ -47,7 +47,7 @@ function quadros() {
     Object.assign(lista.at(-1), { parada: true, legenda });
   }
   if (resposta) {
-    lista.push({ passos: lista.at(-1).passos, lados: AMBOS, parada: true, resposta });
+    lista.push({ passos: passosDaResposta, lados: AMBOS, parada: true, resposta });
   }
   return lista;
 }
@@ -83,7 +83,7 @@ function desenhar(peca) {
   if (typeof peca === "string") {
     return peca;
   }
-  const [classes, raia, lugar, ...filhos] = peca;
+  const [[classes, raia, lugar], ...filhos] = peca;
   const elemento = criar("div", classes, ...filhos.map(desenhar));
   elemento.dataset.raia = raia;
   elemento.style.gridArea = lugar;
@@ -99,8 +99,10 @@ function acharPecas(onde, nome) {
 /** A última cena entra junto, invisível, para guardar o espaço. Assim, nada pula de lugar. */
 function desenharPalco(lado, passos) {
   const palco = desenhar(cenaDe(lado, passos).palco);
-  const reserva = criar("div", "grupo reserva", ...desenhar(cenaDe(lado, -1).palco).children);
-  palco.append(desenhar(lado.cabecalho), reserva);
+  palco.append(desenhar(lado.cabecalho));
+  if (!quadros()[quadro].resposta) {
+    palco.append(criar("div", "grupo reserva", ...desenhar(cenaDe(lado, -1).palco).children));
+  }
   return palco;
 }
 
@@ -220,7 +222,7 @@ function mostrarResposta(legenda) {
   }
   legenda.innerHTML = ` ${capitulo.resposta}`;
   legenda.prepend(criar("b", "resposta", `${comeco} ${capitulo.opcoes[capitulo.certa]}.`));
-  porId("nos-livros").querySelector(".prosa").innerHTML = capitulo.nosLivros;
+  porId("saiba-mais").querySelector(".prosa").innerHTML = capitulo.saibaMais;
 }
 
 function mostrarAcertos() {
@@ -233,7 +235,8 @@ function mostrarAcertos() {
 function mostrarHistoria(lista) {
   const { legenda, resposta } = lista[quadro];
   const novas = cenasNovas(lista, quadro);
-  const falas = novas.map(({ lado, fala }) => `(${osDoisLados()[lado].titulo}) ${fala}`).join(" ");
+  const nomeDo = (lado) => osDoisLados()[lado].titulo.split(/[:,]/)[0];
+  const falas = novas.map(({ lado, fala }) => `(${nomeDo(lado)}) ${fala}`).join(" ");
   const caixa = porId("legenda");
   if (resposta) {
     mostrarResposta(caixa);
@@ -271,8 +274,8 @@ function mostrarControles(lista, emHistoria) {
   const naResposta = Boolean(lista[quadro].resposta);
   porId("um-passo").hidden = porId("um-passo-atras").hidden = !emHistoria || naResposta;
   porId("ver-raias").hidden = porId("ver-codigo").hidden = !emHistoria;
-  porId("nos-livros").hidden = !naResposta;
-  porId("nos-livros").open = false;
+  porId("saiba-mais").hidden = !naResposta;
+  porId("saiba-mais").open = false;
   ROTEIRO.forEach((outro, n) => {
     porId("abas").children[n].ariaCurrent = outro === capitulo ? "step" : null;
   });

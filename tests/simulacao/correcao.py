@@ -34,6 +34,16 @@ def exigir_que_de_certo(lojas: Iterable[LojaSimulada], max_falhas: int) -> None:
         pytest.fail(contar(historia), pytrace=False)
 
 
+@contextmanager
+def em_uma_linha(onde: str) -> Iterator[None]:
+    """Troca o traceback de um erro no bloco por uma linha, que diz onde procurar."""
+    try:
+        yield
+    except Exception as erro:
+        mensagem = f"{onde}: {type(erro).__name__}: {erro}"
+        raise pytest.fail.Exception(mensagem, pytrace=False) from None
+
+
 def corrigir(arquivo: Path, loja: type[Loja2PC | LojaSaga]) -> str:
     """Devolve o que há de errado com o arquivo de um aluno, ou ""."""
     try:

@@ -6,7 +6,6 @@ A busca não precisa de nada disto. Só a história que vai ser contada é repet
 import inspect
 import traceback
 from collections.abc import Iterator
-from itertools import dropwhile
 from typing import NamedTuple
 
 from comum import banco
@@ -85,9 +84,7 @@ class Narrador(Observador):
 
     def ao_dar_um_passo(self, passo: Passo) -> None:
         """A linha de um SIM ou de um `feito` é a da última escrita do participante."""
-        do_mais_novo = (registro.passo for registro in reversed(self.registros))
-        antes_deste_lote = dropwhile(lambda outro: outro.tipo.startswith("recebe"), do_mais_novo)
-        if passo.tipo == "recebe" and passo in antes_deste_lote:
+        if passo.tipo == "recebe" and any(outro.passo == passo for outro in self.registros):
             passo = passo._replace(tipo="recebe-de-novo", texto=f"{passo.texto} de novo")
         da_escrita = self.pilha_da_escrita if passo.tipo in ("sim", "feito") else []
         self._registrar(passo, next(iter(da_escrita + self._pilha()), None))

@@ -9,6 +9,7 @@ from comum.pedido import PedidoNovo
 from comum.raias import Passo, Raias, Tipo
 from comum.terminal import LARGURA, legivel, reais
 from comum.veredito import unidades
+from simulacao.busca import Falha
 from simulacao.juiz import Historia
 from simulacao.loja import LojaSimulada
 from simulacao.narrador import Registro, Retrato, narrar, retratar
@@ -80,6 +81,8 @@ def _que_explicam(registros: list[Registro], historia: Historia) -> Iterator[Reg
     sairam_da_rotina |= {passo.de for passo, vezes in trabalhos.items() if vezes > 1}
     if historia.erro and not historia.plano.falhas:  # o erro pode ser de qualquer um
         falharam = set(historia.loja.raias)
+    elif Falha.MORTE not in historia.plano.falhas.values():  # ou de quem recebeu uma repetição
+        falharam |= sairam_da_rotina
     so_aparece_em: dict[Tipo, set[str]] = {
         "pergunta": set(),
         "feito": set(),

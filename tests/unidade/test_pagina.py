@@ -70,12 +70,14 @@ def test_os_capitulos_terminam_nos_cinco_vereditos():
     lados = [lado for capitulo in CAPITULOS for lado in montar_capitulo(capitulo)["lados"]]
     assert " ".join(lado["cenas"][-1].placar.classes.split()[1] for lado in lados) == (
         "sem-venda errado vendido vendido sem-venda sem-venda sem-venda vendido errado errado "
-        "no-meio no-meio no-meio no-meio vendido errado vendido atrapalhou"
+        "no-meio no-meio sem-venda vendido vendido errado vendido atrapalhou"
     )
 
 
 def test_decisao_termina_com_os_mesmos_cilindros_dos_dois_lados():
-    antes, depois = [lado["cenas"][-1] for lado in montar_capitulo(DECISAO)["lados"]]
+    capitulo = montar_capitulo(DECISAO)
+    lados = zip(capitulo["lados"], capitulo["passosDaResposta"])
+    antes, depois = [lado["cenas"][passos] for lado, passos in lados]
     assert antes.palco != depois.palco and antes.palco.filhos[-1] == depois.palco.filhos[-1]
 
 

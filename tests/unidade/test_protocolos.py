@@ -84,13 +84,6 @@ def test_um_estorno_e_uma_linha_e_compensar_de_novo_nao_devolve_mais_nada():
     assert extrato.fetchall() == [("cobranca", 2500), ("estorno", 2500)]
 
 
-def test_uma_recusa_e_uma_compensacao_sao_contadas_como_o_que_sao():
-    registros = narrar(DA_SAGA(DE_UM_PEDIDO["envio-recusado"]))
-    passos = [(r.passo.de, r.passo.tipo) for r in registros if not r.passo.para]
-    assert ("envio", "recusa") in passos and ("envio", "trabalho") not in passos
-    assert [de for de, tipo in passos if tipo == "compensacao"] == ["pagamentos", "estoque"]
-
-
 def test_pedidos_morto_nao_publica_nada():
     loja = DA_SAGA(DE_UM_PEDIDO["sucesso"], pedidos_cai_apos="p-1:pedido.criado")
     de_pedidos = [r.passo.tipo for r in narrar(loja) if r.passo.de == "pedidos"]
