@@ -62,10 +62,12 @@ class Bancos:
         if id in antes.promessas and depois.guarda[id].startswith(("nada", "cancelado")):
             yield self._cartao(setor, id, "descartado", "promessa", "abortada")
         elif texto.startswith("+"):
-            yield self._cartao(setor, id, "gravado compensacao", f"↺ {texto}", "COMMIT", *anotacoes)
+            yield self._cartao(
+                setor, id, "gravado compensacao", f"↺ {texto}", "✓ COMMIT", *anotacoes
+            )
         elif texto or anotacoes:
             classes = "gravado pendente" if texto == "pendente" else "gravado"
-            yield self._cartao(setor, id, classes, texto, "COMMIT", *anotacoes)
+            yield self._cartao(setor, id, classes, texto, "✓ COMMIT", *anotacoes)
 
     def _provisorios(self, setor: str, classe: str, nota: str) -> Iterator[Peca]:
         for id, agora in self.retrato.raias[setor].guarda.items():

@@ -84,8 +84,9 @@ PROBLEMA = Capitulo(
     ),
     legendas=[
         Legenda(ESQUERDA, "pagamentos", "feito", """
-            O **coordenador** troca mensagens com um setor de cada vez, na ordem dos números. Como
-            ainda não houve COMMIT, [o que eles fizeram no banco é provisório](provisorio)."""),
+            O **coordenador** é o programa que chama os setores, e os números dão a ordem das
+            mensagens. Como ainda não houve COMMIT,
+            [o que está no banco é provisório](provisorio)."""),
         Legenda(ESQUERDA, "coordenador", "ROLLBACK", """
             Envio recusa, e um ROLLBACK [descarta a transação inteira](descartado). Carla não paga
             nada."""),
@@ -127,9 +128,9 @@ SUCESSO = Capitulo(
     lados=(no_2pc("sucesso"), na_saga("sucesso")),
     legendas=[
         Legenda(ESQUERDA, "estoque", "SIM", """
-            Na fase 1, o coordenador manda **preparar**, e cada setor vota SIM ou NÃO. Quem
-            diz SIM grava antes [uma **promessa**](promessa) e fica **em dúvida** até saber a
-            decisão."""),
+            Na fase 1, o coordenador manda **preparar**, e cada setor vota SIM ou NÃO. Quem diz
+            SIM grava no disco [uma **promessa**](promessa), sem tirar nada da prateleira, e
+            fica **em dúvida** até saber a decisão."""),
         Legenda(ESQUERDA, "envio", "SIM", """
             Quem promete põe [uma **trava**](trava) nas linhas da tabela que vai mudar, como a dos
             100 livros. Outro pedido que precise delas tem de esperar. Ana ainda não pagou."""),
@@ -141,7 +142,7 @@ SUCESSO = Capitulo(
             a promessa, [faz o seu COMMIT](gravado) e solta a trava."""),
         Legenda(DIREITA, "pedidos", "pedido.criado", """
             Na saga, Pedidos grava o pedido e publica um **evento**, que é a notícia do que fez.
-            O evento espera na [**fila** de Estoque](estoque.fila), que fica fora dos setores."""),
+            O evento espera na [**fila** de Estoque](estoque.fila), que outro programa guarda."""),
         Legenda(DIREITA, "envio", "recebe", """
             Estoque reserva os livros, e Pagamentos cobra. Quando o evento chega a Envio,
             [a cobrança já teve o seu COMMIT](pagamentos.gravado), e nada está travado."""),
@@ -149,15 +150,15 @@ SUCESSO = Capitulo(
             Envio despacha o pacote e [avisa Pedidos](envio.evento), que conclui a compra."""),
     ],
     resposta="""
-        No 2PC, [Envio vota](envio.sim) antes de qualquer cobrança. Na saga, cada setor grava
-        primeiro e só depois avisa o próximo.""",
+        No 2PC, [Envio vota](envio.sim) antes de qualquer cobrança. Na saga, cada setor grava e
+        só depois avisa o próximo. (Os números dão a ordem, e não o custo.)""",
     saiba_mais="""
         No 2PC, os setores são os **participantes**. Na saga, são **serviços**, e as filas ficam num
         **broker**, como o RabbitMQ. Também há sagas **orquestradas**, em que um serviço comanda.
 
         Os nossos participantes só conferem, travam e prometem (Pedidos também grava o pedido
         como pendente). Um banco de verdade já altera os dados antes de votar e só segura o
-        COMMIT. E o coordenador dos livros pergunta a todos ao mesmo tempo.""",
+        COMMIT. E um coordenador de verdade pergunta a todos ao mesmo tempo.""",
 )
 
 RECUSA = Capitulo(
@@ -184,7 +185,7 @@ RECUSA = Capitulo(
         Legenda(ESQUERDA, "envio", "NÃO", "Três setores prometem, e [Envio vota NÃO](recusa)."),
         Legenda(ESQUERDA, "pedidos", "feito", """
             O coordenador manda abortar. Cada um [descarta a promessa](descartado) e solta a trava.
-            A caneca e o dinheiro nunca saíram do lugar."""),
+            Nada saiu do lugar. O log fica vazio porque só guarda os CONFIRMAR."""),
         Legenda(DIREITA, "envio", "ack", """
             Na saga, quando Envio recusa, a caneca já está reservada, e
             [Carla já pagou](pagamentos.gravado), como no primeiro capítulo."""),
@@ -232,14 +233,15 @@ QUEDA = Capitulo(
             O pedido é cancelado, mas [a promessa e a trava de Pagamentos](pagamentos.banco)
             continuam no banco, porque ele ainda não sabe a decisão."""),
         Legenda(ESQUERDA, "pagamentos", "feito", """
-            Pagamentos volta. Como [o log](log) não tem CONFIRMAR, o coordenador manda abortar.
-            Essa arrumação depois de uma queda é a **recuperação**, com os passos R1 a R3."""),
+            Pagamentos volta, e começa a **recuperação** (R1 a R3). O coordenador pergunta quem
+            ainda tem promessas. Como [o log](log) não tem CONFIRMAR, manda abortar."""),
         Legenda(DIREITA, "pagamentos", "Pagamentos cai", """
             Na saga, Pagamentos cobra e, no mesmo COMMIT, [anota a resposta](pagamentos.anotacao)
             que vai dar. Então cai, sem dar o ack, e o evento continua na fila."""),
         Legenda(DIREITA, "pagamentos", "ack", """
-            Na volta, [Pagamentos recebe o mesmo evento de novo](de-novo). Como acha a anotação, não
-            cobra. Só publica a resposta anotada (o asterisco marca isso) e dá o ack."""),
+            Na volta, [Pagamentos recebe o mesmo evento de novo](pagamentos.programa). Como
+            acha a anotação, não cobra. Só publica a resposta anotada (o asterisco marca isso)
+            e dá o ack."""),
         Legenda(DIREITA, *VEREDITO, """
             A saga segue, e [Ana pagou uma vez só](pagamentos.gravado). Receber o mesmo evento
             duas vezes, com o efeito de uma, é a **idempotência**."""),
@@ -265,7 +267,7 @@ SEM_ANOTAR = Capitulo(
     introducao="""
         Vamos tirar uma peça de cada loja, para ver se ela faz falta. Ana pede os mesmos livros.
 
-        O 2PC não grava a decisão no log. O coordenador cai depois de mandar só Envio confirmar e,
+        O 2PC deixa o log vazio. O coordenador cai depois de mandar só Envio confirmar e,
         na volta, aborta tudo o que não está no log.
 
         A saga fica sem as anotações e sem outra defesa contra uma repetição. Pagamentos cobra e
@@ -278,7 +280,7 @@ SEM_ANOTAR = Capitulo(
     ],
     certa="Nada no 2PC, e R$ 200,00 na saga",
     lados=(
-        Lado("2PC sem o log", ComPromessas(prometer_e_cumprir, CENARIOS["sucesso"], cair_em=10)),
+        Lado("2PC sem log", ComPromessas(prometer_e_cumprir, CENARIOS["sucesso"], cair_em=10)),
         Lado(
             "Saga sem as anotações",
             SemDefesas(trabalho_e_ack, CENARIOS["sucesso"], quem_cai=PAGAMENTOS_CAI),
@@ -318,7 +320,7 @@ BLOQUEIO = Capitulo(
         resposta ao cliente. No 2PC, é o coordenador. Na saga, é Pedidos.
 
         Ana pede 2 livros, e a queda vem no mesmo ponto dos dois lados, logo depois que Estoque
-        responde. Desta vez, quem caiu demora muito a voltar.""",
+        responde. Até quem caiu voltar, nenhuma das lojas começa outro pedido.""",
     pergunta="Em qual loja o pacote de Ana sai antes de o programa voltar?",
     opcoes=EM_QUAL_LOJA,
     certa="Só na saga",
@@ -329,8 +331,9 @@ BLOQUEIO = Capitulo(
     com_anotacoes=True,
     legendas=[
         Legenda(ESQUERDA, "coordenador", "Coordenador morre", """
-            Estoque prometeu e não pode decidir sozinho. Essa espera sem prazo é o **bloqueio** do
-            2PC. Enquanto ela dura, [ninguém compra nenhum dos 100 livros](estoque.trava)."""),
+            Estoque prometeu, só fala com o coordenador e não pode decidir sozinho. Essa espera
+            é o **bloqueio** do 2PC. Até lá, [os 100 livros ficam travados](estoque.trava), até
+            para outros programas."""),
         Legenda(DIREITA, "pedidos", "Pedidos morre", """
             Na saga, Pedidos cai no mesmo ponto. Os 2 livros de Ana estão reservados, e
             [os outros 98](estoque.rodape) não estão travados."""),
@@ -339,14 +342,14 @@ BLOQUEIO = Capitulo(
             espera [na fila de Pedidos](pedidos.fila)."""),
     ],
     resposta="""
-        Ana está sem resposta nas duas lojas. O 2PC [segura os livros](estoque.trava). A saga
-        seguiu, mas teria parado se caísse o próximo a agir.""",
+        O pacote saiu, embora Ana siga sem resposta. O 2PC [segura os livros](estoque.trava). A
+        saga teria parado se caísse o próximo a agir.""",
     saiba_mais="""
         Perguntar aos outros participantes (a **terminação cooperativa**) ajudaria aqui. Pagamentos
         ainda não votou, então todos poderiam abortar. Os nossos só falam com o coordenador. O
         próximo capítulo mostra o caso em que nem perguntar adianta.
 
-        O palco desenha programas separados, como os livros. No nosso monolito, os cinco são um
+        O palco desenha programas separados, como a literatura. No nosso monolito, os cinco são um
         processo só, que cai inteiro, e as promessas e as travas ficam nos bancos.""",
 )
 
@@ -377,8 +380,8 @@ DECISAO = Capitulo(
     ],
     cena_da_resposta=1,
     resposta="""
-        Volte ao instante da queda. [Estoque vê o mesmo nos dois casos](estoque.banco), e os outros
-        setores também. Qualquer escolha erraria num deles, então só resta esperar.""",
+        Na queda, [Estoque vê o mesmo nos dois casos](estoque.banco), e os outros também. Se
+        confirmasse, erraria no primeiro. Se abortasse, no segundo.""",
     saiba_mais="""
         Perguntar aos outros participantes só ajuda se algum sabe a decisão ou ainda não votou SIM.
         Aqui, todos estão em dúvida.
@@ -395,8 +398,8 @@ TRAVAS = Capitulo(
         Agora chegam dois pedidos ao mesmo tempo, e ninguém cai. Há 50 canecas. Ana pede 30, Carla
         pede 30, e as duas podem pagar.
 
-        Os dois lados são o 2PC, mas no segundo ninguém trava nada. Lembre que, para votar, Estoque
-        só confere a prateleira. As canecas saem na fase 2.""",
+        Os dois lados são o 2PC, mas no segundo ninguém trava nada. Nesta loja, Estoque só
+        confere a prateleira para votar, e as canecas saem na fase 2.""",
     pergunta="Sem as travas, o que Estoque responde?",
     opcoes=["SIM às duas", "SIM a uma, e NÃO à outra", "NÃO às duas"],
     certa="SIM às duas",
@@ -419,12 +422,14 @@ TRAVAS = Capitulo(
             canecas, e [Estoque não tem como cumprir o SIM](quebrou)."""),
     ],
     resposta="""
-        Quem separa um pedido do outro é a trava, e não as duas fases. O preço é [a
-        espera](espera).""",
+        Sem a trava, [o SIM não garante nada](quebrou). Com ela, o preço é a espera.""",
     saiba_mais="""
         O 2PC dá a atomicidade. O isolamento vem de pegar as travas antes de usar os dados e só
         soltá-las no fim, que é o **travamento em duas fases** estrito (strict two-phase locking,
         2PL). Apesar do nome, é outro protocolo.
+
+        Sem as travas, o nosso monolito terminaria com um erro no último passo de Estoque, porque o
+        banco recusa uma quantidade negativa. Aqui, deixamos os outros seguirem.
 
         Travas não são o único jeito de isolar. Com **snapshots**, quem lê não espera, e o segundo
         a escrever é abortado, mas o resultado nem sempre é serializável.""",
@@ -436,8 +441,9 @@ DISPUTA = Capitulo(
     titulo="Os dois últimos notebooks",
     introducao="""
         Dois pedidos ao mesmo tempo deveriam terminar como se um tivesse vindo depois do outro.
-        Essa garantia é o **isolamento**. O 2PC volta a ter as travas. A nossa saga não tem nenhuma,
-        e cada reserva sai da prateleira na hora.
+        Essa garantia é o **isolamento**. O 2PC volta a ter as travas. Na nossa saga, cada
+        passo é isolado, mas nada fica travado entre um passo e outro, e a reserva sai da
+        prateleira na hora.
 
         Restam 2 notebooks. Carla pede os dois, mas não tem saldo. Logo atrás, antes de Pagamentos
         recusar Carla, chega Ana, que também pede os dois e pode pagar.""",
@@ -450,7 +456,7 @@ DISPUTA = Capitulo(
             Carla (C) trava os notebooks, e [Ana (A) espera](espera). Pagamentos recusa Carla."""),
         Legenda(ESQUERDA, "estoque", "SIM", """
             [A promessa de Carla é abortada](estoque.descartado), sem ter tirado nada da prateleira.
-            Só então Estoque promete os notebooks a Ana."""),
+            A trava sai antes do prazo de Ana, e Estoque promete os notebooks a ela."""),
         Legenda(ESQUERDA, *VEREDITO, "Os outros também dizem SIM, e [Ana leva](envio.gravado)."),
         Legenda(DIREITA, "estoque", "ack", """
             Na saga, Estoque [reserva para Carla](estoque.gravado) sem saber se ela pode pagar. Ana
@@ -461,9 +467,8 @@ DISPUTA = Capitulo(
             entre sagas."""),
     ],
     resposta="""
-        Com um pedido depois do outro, em qualquer ordem, Ana levaria os notebooks. Esta
-        saga não isola
-        nada, e [ninguém levou](estoque.rodape).""",
+        Com um pedido depois do outro, em qualquer ordem, Ana levaria os notebooks. A saga
+        inteira não é isolada, e [ninguém levou](estoque.rodape).""",
     saiba_mais="""
         A reserva que Ana viu já tinha COMMIT, então o banco de Estoque não fez nenhuma leitura
         suja. O termo, que é de Richardson, fala da saga inteira, que ainda não tinha terminado.
@@ -481,14 +486,14 @@ TITULO_DO_RESUMO = "Qual escolher?"
 COMPARACAO = [
     ("", "2PC com travas", "Saga coreografada"),
     ("Alguém recusa", "quem prometeu aborta", "quem já gravou compensa"),
-    ("Um setor cai", "sem o voto, aborta; após o SIM, a trava fica", "quem precisa dele espera"),
+    ("Um setor cai", "sem o voto dele, o pedido é abortado", "quem precisa dele espera"),
     ("Cai quem iniciou", "as travas ficam até ele voltar", "os outros seguem, sem concluir"),
-    ("Dois querem o mesmo", "um espera pelo outro", "um vê o que o outro ainda pode desfazer"),
+    ("Dois querem o mesmo", "um espera, até um prazo", "um vê o que o outro pode desfazer"),
 ]
 CONSELHO = """
 Se tudo cabe num banco só, use um COMMIT e mais nada.
 
-Escolha o **2PC**, com travas, se ninguém pode agir sobre o que ainda vai ser desfeito. Você precisa
+Escolha o **2PC**, com travas, se um caso como o dos notebooks não pode acontecer. Você precisa
 controlar todos os bancos e ter uma rede rápida, porque cada mensagem lenta prolonga as travas.
 
 Escolha a **saga** se os passos demoram ou são de equipes diferentes. Você vai programar as
@@ -497,3 +502,7 @@ compensações e o isolamento que faltar."""
 EXPLORE = """
 Escolha um pedido e uma falha e avance. As duas lojas andam juntas. Para começar, faça
 Pagamentos cair depois de responder. (Se Pedidos cai, ele publica de novo o que está pendente.)"""
+NO_MEIO = """
+Quem caiu continua fora do ar. Parar no meio ainda não é dar errado, e o placar diz o que acontece
+na volta."""
+NO_FIM = "Fim. Compare os dois placares ou escolha outra falha."

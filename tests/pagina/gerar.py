@@ -171,14 +171,14 @@ def montar_cenario(nome: str) -> Json:
                 "id": escolha.id,
                 "texto": escolha.texto,
                 "lados": [montar_lado(palco, len(palco.registros)) for palco in palcos],
-                "paradas": [{"passos": passos} for passos in paradas_nos_vereditos(palcos)],
+                "paradas": list(paradas_nos_vereditos(palcos)),
             }
         )
     quem_pede = ", e ".join(map(dizer_pedido, CENARIOS[nome].pedidos))
     return {"id": nome, "texto": f"{quem_pede} ({nome})", "falhas": falhas}
 
 
-def paradas_nos_vereditos(palcos: list[Palco]) -> Iterator[list[int]]:
+def paradas_nos_vereditos(palcos: list[Palco]) -> Iterator[Json]:
     """Os dois lados andam juntos, e quem chega antes a um veredito espera pelo outro."""
     vereditos = [[n for n, r in enumerate(palco.registros, 1) if r.desfecho] for palco in palcos]
     parada = [0, 0]
@@ -186,7 +186,15 @@ def paradas_nos_vereditos(palcos: list[Palco]) -> Iterator[list[int]]:
         metas = [meta or passos for meta, passos in zip(proximos, parada)]
         while parada != metas:
             parada = [min(passos + POR_TECLA, meta) for passos, meta in zip(parada, metas)]
-            yield parada
+            yield {"passos": parada, "legenda": legenda_livre(palcos, parada)}
+
+
+def legenda_livre(palcos: list[Palco], passos: list[int]) -> str:
+    """Devolve a legenda de uma parada da escolha livre. Sem uma, a página diz o último passo."""
+    desfechos = [palco.registros[n - 1].desfecho for palco, n in zip(palcos, passos)]
+    if passos == [len(palco.registros) for palco in palcos]:
+        return em_linha(capitulos.NO_FIM)
+    return em_linha(capitulos.NO_MEIO) if all(desfechos) and "no-meio" in desfechos else ""
 
 
 def montar_lado(palco: Palco, passos: int) -> Json:

@@ -132,11 +132,13 @@ function desenharLado(lado, passos, descansa) {
     const resumo = passos ? desenhar(placar) : criar("p", "nota", "a seguir");
     return criar("section", "lado descansa", titulo, resumo);
   }
+  const comTravas = cenas.some(({ raias }) => raias.includes("█"));
   titulo.className = comRaias ? "" : "so-para-ouvir"; // o palco já tem o título
   return criar(
     "section",
     "lado",
     titulo,
+    comRaias && comTravas && criar("p", "nota", "█ é uma trava, que continua lá sob uma seta."),
     comRaias ? desenharRaias(cenas) : desenharPalco(lado, passos),
     criar("ol", "so-para-ouvir", ...cenas.slice(1).map(({ fala }) => criar("li", "", fala))),
     desenhar(placar),
