@@ -66,7 +66,7 @@ class Participante:
             self.banco.execute("INSERT INTO promessas VALUES (?, ?)", (id, json.dumps(pedido)))
 
     # A fase 2 é idempotente, porque cumprir e apagar a promessa são uma transação só. O `feito` só
-    # vem depois do COMMIT, e então o coordenador já poderia esquecer o pedido.
+    # vem depois do COMMIT, porque um coordenador que o ouviu de todos pode esquecer o pedido.
 
     def confirmar(self, id: str) -> None:
         """Fase 2. Cumpre a promessa deste pedido. Se não há promessa, não faz nada."""

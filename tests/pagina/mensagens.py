@@ -11,10 +11,9 @@ from comum.raias import Passo
 from duas_fases.diagrama import COORDENADOR
 from pecas import Clientes, Peca, numero, peca
 
-Viagem = tuple[
-    str, str, str, str
-]  # o texto de uma mensagem, e as peças de, por e para onde ela vai
+Viagem = tuple[str, str, str, str]  # o texto, e os nomes da origem, do caminho e do destino
 FAIXAS = {"fase1": "fase 1: votar", "fase2": "fase 2: avisar", "recuperacao": "recuperação"}
+SEM_MENSAGEM = {"silencio": "silêncio", "queda": "× caiu"}
 RESPONDEM = ("sim", "recusa", "espera", "feito")
 
 
@@ -53,21 +52,18 @@ class Fios:
 
     def _coluna(self, faixa: str, setor: str) -> Peca:
         passos = self.paradas[faixa, setor]
+        respondidos = {passo.pedido for passo in passos if passo.tipo in RESPONDEM}
         mensagens = []
-        for posicao, passo in enumerate(passos):
-            seguintes = [outro.tipo for outro in passos[posicao:] if outro.pedido == passo.pedido]
-            respondida = passo.de == COORDENADOR and set(seguintes) & set(RESPONDEM)
-            classes = f"mensagem {passo.tipo} {passo.texto if passo.tipo == 'aviso' else ''}"
-            curto = {"espera": "espera", "silencio": "silêncio", "queda": "× caiu"}
-            mensagens.append(
-                peca(
-                    f"{classes} {'respondida' if respondida and passo.para else ''}",
-                    numero(passo.numero, na_recuperacao=faixa == "recuperacao"),
-                    self.clientes.selo(passo.pedido),
-                    curto.get(passo.tipo, passo.texto.partition(" ")[0]),
-                    de=setor,
-                )
-            )
+        for passo in passos:
+            palavra = SEM_MENSAGEM.get(passo.tipo, passo.texto.split()[0])
+            classes = f"mensagem {passo.tipo}"
+            if passo.tipo == "aviso":
+                classes += f" {palavra}"
+            if passo.para == setor and passo.pedido in respondidos:
+                classes += " respondida"
+            qual = numero(passo.numero, na_recuperacao=faixa == "recuperacao")
+            selo = self.clientes.selo(passo.pedido)
+            mensagens.append(peca(classes, qual, selo, palavra, de=setor))
         return peca("paradas", *mensagens)
 
 
@@ -86,7 +82,7 @@ class Arcos:
         anteriores = sum(map(len, self.eventos.values()))
         self.eventos[passo.de, passo.para].append(
             peca(
-                f"mensagem {passo.tipo} {'repetido' if passo.texto.endswith('*') else ''}",
+                f"mensagem {passo.tipo}",
                 numero(anteriores + 1),
                 self.clientes.selo(passo.pedido),
                 *nome_do_evento(passo.texto),
@@ -109,9 +105,8 @@ class Arcos:
             yield peca(f"eventos {sentido} {apagado}", *self.eventos[de, para], lugar=lugar)
 
     def _sentido(self, de: str, para: str) -> str:
-        return {1: "ida", -1: "volta"}.get(
-            self.setores.index(para) - self.setores.index(de), "longo"
-        )
+        distancia = self.setores.index(para) - self.setores.index(de)
+        return {1: "ida", -1: "volta"}.get(distancia, "longo")
 
 
 def nome_do_evento(tipo: str) -> tuple[Peca, str]:
