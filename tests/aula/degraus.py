@@ -106,7 +106,7 @@ def mostrar_resposta(degrau: Degrau) -> None:
     contada = escolher(degrau, todas)
     dizer(contar(contada))
     morte = morte_de(contada)
-    if contada.loja.excecao and not morte:  # um erro de quem mexeu na função, que já foi dito
+    if (contada.loja.excecao or contada.loja.engano) and not morte:  # de quem mexeu na função
         return
     if not contada.erro:
         dizer("Pode morrer em qualquer linha, e as contas sempre fecham.", "verde")

@@ -50,6 +50,13 @@ def test_cada_degrau_conserta_o_anterior_e_acha_a_sua_historia_sem_o_pika(
     assert cabe_na_tela(antes) and cabe_na_tela(f"{depois}(Enter)")
 
 
+@pytest.mark.parametrize("engano, fim", [("fila.pub", "'pub'"), ("    fila.publicar", "gravado.")])
+def test_um_engano_de_quem_mexe_num_degrau_e_dito_sem_a_licao(maquina, engano, fim):
+    resto = "(respostas)\n    fila.ack(eventos)  # a fila esquece os eventos\n\n\ndef uma_vez_so"
+    maquina.editar("tests/aula/degraus_saga.py", f"fila.publicar{resto}", engano + resto)
+    assert python(maquina, "tests/aula/degraus_saga.py", "3").rstrip().endswith(fim)
+
+
 @pytest.mark.parametrize("sexto", [degraus_2pc.SEXTO, degraus_saga.SEXTO], ids=["2pc", "saga"])
 def test_no_sexto_degrau_toda_linha_faz_falta_ou_tem_uma_explicacao(sexto):
     for numero in sexto.removiveis():
