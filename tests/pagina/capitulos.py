@@ -1,34 +1,52 @@
-"""A prosa dos capítulos da página. Os passos, os bancos e os vereditos vêm da simulação.
+"""A prosa dos capítulos da página. Os passos, os bancos e os placares vêm da simulação.
 
-Depois de editar, rode `python tests/pagina/gerar.py`. Uma linha em branco separa dois parágrafos, e
-**isto** fica em negrito. [Isto](estoque.trava) acende uma peça do palco (veja pecas.py). Uma
-legenda leva um lado até o próximo passo de `quem` que começa com `o_que`. Se esse passo ou essa
-peça não existem, a geração termina com um erro.
+Para pôr um capítulo, copie um destes, ponha-o em CAPITULOS e rode `python tests/pagina/gerar.py`.
+Em tests/unidade/test_pagina.py, diga como conferir a resposta dele.
+
+Uma linha em branco separa dois parágrafos, **isto** fica em negrito, e `isto` não é traduzido.
+[Um trecho](estoque.trava envio.voto) acende peças do palco. Sem o setor, `trava` acende a de todos,
+e `esquerda/trava`, só as de um lado. Estas são as peças:
+
+    nas duas lojas   SETOR.selo, .banco, .cartao e .rodape; veredito
+    no 2PC           SETOR.voto, .aviso, .trava e .duvida; log; fala
+    na saga          SETOR.fila, .evento, .ack, .recebido, .repetido, .compensacao e .anotacao;
+                     pedidos.fim
+    na prateleira    CLIENTE.selo e CLIENTE.TIPO_DO_PASSO; prateleira; trava; a-mais
+
+Se o passo ou a peça de uma legenda não existem, a geração termina com um erro que diz onde.
 """
 
+from collections.abc import Callable
 from typing import NamedTuple
 
+import estoque
+import servico_estoque
+import servico_pagamentos
 from comum.opcoes import QuemCai
 from degraus_2pc import prometer_e_cumprir, quatro_commits, um_commit
 from degraus_saga import trabalho_e_ack
+from duas_fases.coordenador import abortar_em_todos, conduzir, confirmar_em_todos, recuperar
+from duas_fases.participante import Participante
 from lados import CENARIOS, Lado, SemTravas, na_saga, no_2pc
 from lojas_dos_degraus import ComPromessas, ComQuatroCommits, ComUmBanco, SemDefesas
+from saga.servico import Servico
 from simulacao.casos import TRINTA_CANECAS_CADA
 from simulacao.loja_2pc import CODIGO_REAL, Loja2PC
 
 ESQUERDA, DIREITA, AMBOS = [0], [1], [0, 1]
-PAGAMENTOS_CAI = QuemCai("pagamentos", "antes-de-responder")
-VEREDITO = "", ""  # no lugar de `quem` e `o_que`, leva o lado até o próximo veredito
+ATE_PARAR = "", ""  # no lugar de `quem` e `tipo`, leva o lado até o próximo veredito
+ANTES_DE_RESPONDER = QuemCai("pagamentos", "antes-de-responder")
+DEPOIS_DE_RESPONDER = QuemCai("pagamentos", "depois-de-responder")
 EM_QUAL_LOJA = ["Nas duas lojas", "Só no 2PC", "Só na saga", "Em nenhuma"]
 
 
 class Legenda(NamedTuple):
-    """O que a página diz quando estes lados chegam a este passo."""
+    """O que a página diz quando estes lados chegam ao próximo passo deste tipo, dado por `quem`."""
 
     lados: list[int]
     quem: str
-    o_que: str
-    texto: str
+    tipo: str  # um dos de comum/raias.py
+    texto: str  # cabe em duas linhas até umas 200 letras
 
 
 class Capitulo(NamedTuple):
@@ -38,31 +56,17 @@ class Capitulo(NamedTuple):
     aba: str
     titulo: str
     introducao: str
+    lados: tuple[Lado, Lado]
+    lojas: tuple[str, str]  # o que fica embaixo da miniatura de cada lado
     pergunta: str
     opcoes: list[str]
     certa: str
-    lados: tuple[Lado, Lado]
     legendas: list[Legenda]
     resposta: str
-    saiba_mais: str  # fica dobrado, ao lado da resposta
-    com_anotacoes: bool = False  # se o palco da saga mostra as anotações
+    saiba_mais: str  # fica dobrado embaixo da resposta, com as funções
+    funcoes: list[Callable[..., object]]
     cena_da_resposta: int = -1  # a posição da legenda cuja cena a resposta mostra
 
-
-TITULO = "Uma compra, quatro bancos de dados"
-ABERTURA = """
-Numa loja virtual, uma compra passa por quatro setores, e cada setor tem o seu banco de dados."""
-SETORES = {
-    "Pedidos": "anota a compra",
-    "Estoque": "separa o produto",
-    "Pagamentos": "cobra o cliente",
-    "Envio": "despacha o pacote",
-}
-CONVITE = """
-**E se um deles recusar? E se um deles cair no meio da compra?**
-
-Há duas respostas clássicas, o **Two-Phase Commit (2PC)** e a **saga**, e nenhuma sai de graça.
-Em cada capítulo, você aposta no que vai acontecer e depois confere. Leva uns vinte minutos."""
 
 PROBLEMA = Capitulo(
     id="problema",
@@ -70,42 +74,45 @@ PROBLEMA = Capitulo(
     titulo="Um COMMIT ou quatro",
     introducao="""
         Um banco de dados junta várias alterações numa **transação**. No fim dela, o **COMMIT**
-        grava todas, ou o **ROLLBACK** descarta todas. Esse tudo ou nada é a **atomicidade**.
-
-        Carla pede uma caneca de R$ 25,00, mas Envio não entrega no CEP dela. Vamos tentar a
-        compra em duas lojas. Na primeira, os quatro setores dividem um banco. Na segunda, cada
-        um tem o seu e faz o COMMIT assim que termina a sua parte.""",
+        grava todas, ou o **ROLLBACK** descarta todas. Esse tudo ou nada é a **atomicidade**. Carla
+        pede uma caneca de R$ 25,00, mas Envio não entrega no CEP dela.""",
+    lados=(
+        Lado("Um banco só", ComUmBanco(um_commit, CENARIOS["envio-recusado"]),
+             ["python tests/aula/degraus_2pc.py 1"]),
+        Lado("Quatro bancos", ComQuatroCommits(quatro_commits, CENARIOS["envio-recusado"]),
+             ["python tests/aula/degraus_2pc.py 2"]),
+    ),
+    lojas=(
+        "Os quatro setores dividem um banco, e a compra inteira é uma transação só.",
+        "Cada setor tem o seu banco e faz o COMMIT assim que termina a sua parte.",
+    ),
     pergunta="Com quatro bancos, quanto Carla paga?",
     opcoes=["Nada", "R$ 25,00, mas recebe de volta", "R$ 25,00, e não recebe nada"],
     certa="R$ 25,00, e não recebe nada",
-    lados=(
-        Lado("Um banco só", ComUmBanco(um_commit, CENARIOS["envio-recusado"])),
-        Lado("Quatro bancos", ComQuatroCommits(quatro_commits, CENARIOS["envio-recusado"])),
-    ),
     legendas=[
         Legenda(ESQUERDA, "pagamentos", "feito", """
-            O **coordenador** é o programa que chama os setores, e os números dão a ordem das
-            mensagens. Como ainda não houve COMMIT,
-            [o que está no banco é provisório](provisorio)."""),
-        Legenda(ESQUERDA, "coordenador", "ROLLBACK", """
-            Envio recusa, e um ROLLBACK [descarta a transação inteira](descartado). Carla não paga
+            O **coordenador** é o programa que chama os setores, um por um. Como ainda não houve
+            COMMIT, [o que esta transação escreveu é provisório](cartao)."""),
+        Legenda(ESQUERDA, "coordenador", "rollback", """
+            Envio recusa, e um ROLLBACK [descarta a transação inteira](cartao). Carla não paga
             nada."""),
-        Legenda(DIREITA, "estoque", "COMMIT", """
+        Legenda(DIREITA, "pagamentos", "commit", """
             Agora são quatro bancos. Um COMMIT só alcança um banco, então
-            [cada setor faz o seu](gravado)."""),
-        Legenda(DIREITA, "envio", "NÃO", """
-            Envio recusa de novo. Só que [os outros três já fizeram COMMIT](gravado), e nenhum
+            [cada setor faz o seu](cartao)."""),
+        Legenda(DIREITA, "envio", "recusa", """
+            [Envio recusa](envio.voto) de novo. Só que os outros três já fizeram COMMIT, e nenhum
             ROLLBACK desfaz um COMMIT."""),
     ],
     resposta="""
-        Cada banco é atômico sozinho, mas a compra inteira não é. Esse é o problema que o 2PC e
-        a saga atacam.""",
+        Cada banco é atômico sozinho, mas [a compra inteira não é](direita/cartao). Esse é o
+        problema que o 2PC e a saga atacam.""",
     saiba_mais="""
         Uma transação que passa por vários bancos é uma **transação distribuída**. Fazer todos
         chegarem ao mesmo fim é o problema da **confirmação atômica** (atomic commitment).
 
         Fazer os quatro COMMITs só no final não resolve, porque o programa pode morrer entre um
         e outro.""",
+    funcoes=[um_commit, quatro_commits],
 )
 
 SUCESSO = Capitulo(
@@ -113,99 +120,104 @@ SUCESSO = Capitulo(
     aba="Dá certo",
     titulo="Quando tudo dá certo",
     introducao="""
-        Daqui em diante, são duas lojas, as duas com quatro bancos. A primeira usa o **2PC**, a
-        confirmação em duas fases. Na fase 1, todos os setores prometem fazer a sua parte. Só na
-        fase 2 alguém cumpre.
-
-        A segunda usa uma **saga**, em que cada setor faz logo a sua parte, com COMMIT. A nossa é
-        **coreografada**, ou seja, não tem coordenador. Cada setor avisa o próximo, na ordem
-        Pedidos, Estoque, Pagamentos e Envio.
-
-        Ana pede 2 livros, que custam R$ 100,00, e nada dá errado.""",
+        Ana pede 2 livros, por R$ 100,00, e nada falha. Vamos ver a mesma compra duas vezes: numa
+        loja que usa o 2PC e em outra, que usa uma saga. As duas têm quatro bancos.""",
+    lados=(no_2pc("sucesso"), na_saga("sucesso")),
+    lojas=(
+        """O **2PC** é a confirmação em duas fases. Na fase 1, todos os setores prometem fazer a sua
+        parte. O COMMIT de cada um fica para a fase 2.""",
+        """Numa **saga**, cada setor faz logo a sua parte, com COMMIT. A nossa é **coreografada**:
+        não tem coordenador, e cada setor avisa o próximo.""",
+    ),
     pergunta="Em qual loja Envio fica sabendo do pedido antes de Ana pagar?",
     opcoes=EM_QUAL_LOJA,
     certa="Só no 2PC",
-    lados=(no_2pc("sucesso"), na_saga("sucesso")),
     legendas=[
-        Legenda(ESQUERDA, "estoque", "SIM", """
-            Na fase 1, o coordenador manda **preparar**, e cada setor vota SIM ou NÃO. Quem diz
-            SIM grava no disco [uma **promessa**](promessa), sem tirar nada da prateleira, e
-            fica **em dúvida** até saber a decisão."""),
-        Legenda(ESQUERDA, "envio", "SIM", """
-            Quem promete põe [uma **trava**](trava) nas linhas da tabela que vai mudar, como a dos
-            100 livros. Outro pedido que precise delas tem de esperar. Ana ainda não pagou."""),
-        Legenda(ESQUERDA, "coordenador", "CONFIRMAR", """
+        Legenda(ESQUERDA, "estoque", "sim", """
+            Na fase 1, o coordenador manda **preparar**, e cada setor vota. Quem diz SIM grava
+            [uma **promessa**](cartao) e fica **em dúvida** até saber a decisão."""),
+        Legenda(ESQUERDA, "envio", "sim", """
+            Quem promete põe [uma **trava**](trava) na linha da tabela que vai mudar, e outro
+            pedido que precise dela espera. Os 100 livros são uma linha só."""),
+        Legenda(ESQUERDA, "coordenador", "log", """
             Com quatro SIM, o coordenador decide e grava a decisão num arquivo, [o **log**](log).
-            Daqui em diante, a compra não tem volta."""),
-        Legenda(ESQUERDA, "pedidos", "feito", """
-            Na fase 2, o coordenador manda **confirmar**, do último ao primeiro. Cada setor cumpre
-            a promessa, [faz o seu COMMIT](gravado) e solta a trava."""),
-        Legenda(DIREITA, "pedidos", "pedido.criado", """
-            Na saga, Pedidos grava o pedido e publica um **evento**, que é a notícia do que fez.
-            O evento espera na [**fila** de Estoque](estoque.fila), que outro programa guarda."""),
-        Legenda(DIREITA, "envio", "recebe", """
-            Estoque reserva os livros, e Pagamentos cobra. Quando o evento chega a Envio,
-            [a cobrança já teve o seu COMMIT](pagamentos.gravado), e nada está travado."""),
-        Legenda(DIREITA, *VEREDITO, """
-            Envio despacha o pacote e [avisa Pedidos](envio.evento), que conclui a compra."""),
+            Ana ainda não pagou, mas a compra já não tem volta."""),
+        Legenda(ESQUERDA, *ATE_PARAR, """
+            Na fase 2, o coordenador manda **confirmar**. Cada setor cumpre a promessa,
+            [faz o seu COMMIT](cartao) e solta a trava."""),
+        Legenda(DIREITA, "pedidos", "evento", """
+            Na saga, Pedidos grava o pedido, com COMMIT, e publica [um **evento**](estoque.evento),
+            que é a notícia do que fez. Um programa à parte, o **RabbitMQ**, guarda o evento na
+            **fila** do próximo setor."""),
+        Legenda(DIREITA, "estoque", "recebe", """
+            O RabbitMQ entrega o evento a Estoque, mas [o mantém na fila](estoque.evento) até
+            Estoque avisar que terminou. Esse aviso é o **ack**."""),
+        Legenda(DIREITA, "pagamentos", "ack", """
+            Estoque reserva os livros, e Pagamentos cobra. A cada ack, o evento sai da fila. Quando
+            chega a vez de Envio, [a cobrança já teve COMMIT](pagamentos.cartao), e nada está
+            travado."""),
+        Legenda(DIREITA, *ATE_PARAR, """
+            Envio despacha o pacote e avisa Pedidos, que [conclui a compra](pedidos.fim) com um
+            segundo COMMIT."""),
     ],
     resposta="""
-        No 2PC, [Envio vota](envio.sim) antes de qualquer cobrança. Na saga, cada setor grava e
-        só depois avisa o próximo. (Os números dão a ordem, e não o custo.)""",
+        Ali, [Envio vota](envio.voto) antes de qualquer cobrança. Na saga, ele só fica sabendo
+        [quando o pagamento já foi aprovado](envio.recebido).""",
     saiba_mais="""
-        No 2PC, os setores são os **participantes**. Na saga, são **serviços**, e as filas ficam num
-        **broker**, como o RabbitMQ. Também há sagas **orquestradas**, em que um serviço comanda.
+        No 2PC, os setores são os **participantes**. Na saga, são **serviços**, e o programa que
+        guarda as filas é um **broker**. Há também sagas **orquestradas**, em que alguém comanda.
 
-        Os nossos participantes só conferem, travam e prometem (Pedidos também grava o pedido
-        como pendente). Um banco de verdade já altera os dados antes de votar e só segura o
-        COMMIT. E um coordenador de verdade pergunta a todos ao mesmo tempo.""",
+        Os nossos participantes só conferem, travam e prometem (Pedidos também grava o pedido como
+        pendente). A nossa fase 2 começa por Envio, mas o 2PC aceita qualquer ordem. O número de
+        passos não mede o custo de cada loja.""",
+    funcoes=[conduzir, Servico.processar_lote],
 )
 
 RECUSA = Capitulo(
     id="recusa",
     aba="Recusa",
     titulo="Envio recusa",
-    introducao="""
-        No 2PC, basta um NÃO para o coordenador mandar **abortar**, e então ninguém cumpre o que
-        prometeu.
-
-        Na saga, é tarde para um ROLLBACK. Quem já gravou faz uma **compensação**, que é uma
-        transação nova, com o efeito contrário.
-
-        Voltamos à caneca de Carla. Envio, o último setor, continua sem entregar no CEP dela.""",
+    introducao="Voltamos à caneca de Carla. Envio continua sem entregar no CEP dela.",
+    lados=(no_2pc("envio-recusado"), na_saga("envio-recusado")),
+    lojas=(
+        "Basta um NÃO para o coordenador mandar **abortar**, e então ninguém cumpre o que prometeu.",
+        """É tarde para um ROLLBACK. Quem já gravou faz uma **compensação**, que é uma transação
+        nova, com o efeito contrário.""",
+    ),
     pergunta="No fim, quantos lançamentos há no extrato de Carla?",
     opcoes=[
-        "Nenhum, nas duas lojas",
-        "Nenhum no 2PC, e um na saga",
-        "Nenhum no 2PC, e dois na saga",
+        "Nenhum, nas duas lojas", "Nenhum no 2PC e um na saga", "Nenhum no 2PC e dois na saga",
     ],
-    certa="Nenhum no 2PC, e dois na saga",
-    lados=(no_2pc("envio-recusado"), na_saga("envio-recusado")),
+    certa="Nenhum no 2PC e dois na saga",
     legendas=[
-        Legenda(ESQUERDA, "envio", "NÃO", "Três setores prometem, e [Envio vota NÃO](recusa)."),
-        Legenda(ESQUERDA, "pedidos", "feito", """
-            O coordenador manda abortar. Cada um [descarta a promessa](descartado) e solta a trava.
+        Legenda(ESQUERDA, "envio", "recusa", """
+            Três setores prometem, e [Envio vota NÃO](envio.voto)."""),
+        Legenda(ESQUERDA, *ATE_PARAR, """
+            O coordenador [manda abortar](aviso), e cada um descarta a promessa e solta a trava.
             Nada saiu do lugar. O log fica vazio porque só guarda os CONFIRMAR."""),
-        Legenda(DIREITA, "envio", "ack", """
+        Legenda(DIREITA, "envio", "recusa", """
             Na saga, quando Envio recusa, a caneca já está reservada, e
-            [Carla já pagou](pagamentos.gravado), como no primeiro capítulo."""),
-        Legenda(DIREITA, *VEREDITO, """
-            A recusa volta pelo mesmo caminho. Pagamentos e Estoque [compensam](compensacao), cada
-            um com um COMMIT novo, e Pedidos cancela."""),
+            [Carla já pagou](pagamentos.cartao). Envio é o **pivô**, o último passo que pode
+            recusar. Se ele tivesse despachado, a compra não teria mais volta."""),
+        Legenda(DIREITA, *ATE_PARAR, """
+            A recusa volta de setor em setor. Pagamentos e Estoque [compensam](compensacao), cada
+            um com um COMMIT novo. Uma compensação não pode desistir: se falha, é repetida até dar
+            certo."""),
     ],
     resposta="""
-        O saldo termina igual. Mas, com os passos nesta ordem,
-        [a saga cobrou e devolveu](pagamentos.gravado), e alguém teve de programar isso.""",
+        O saldo termina igual. Mas
+        [a saga cobrou e devolveu](direita/pagamentos.cartao pagamentos.compensacao), e alguém teve
+        de programar essa devolução.""",
     saiba_mais="""
-        Uma compensação não pode recusar. Se falha, é tentada de novo até dar certo.
+        Os passos antes do pivô têm compensação. Os que vêm depois dele, como o de Pedidos, que
+        conclui a compra, não podem recusar. Conferir o CEP antes de cobrar pouparia Carla do
+        estorno.
 
-        Um pacote despachado não volta, então Envio é o **pivô** da saga. Os passos antes dele têm
-        compensação, e os que vêm depois não podem recusar. Conferir o CEP antes de cobrar pouparia
-        Carla do estorno.
-
-        O log fica vazio porque um pedido sem decisão gravada conta como abortado. É a **presunção
-        de aborto**. Na versão original, ela dispensa até o “feito” de quem aborta. O “cancelado”
-        de Pedidos não é uma parte da compra. É só o registro de que ela não aconteceu.""",
+        O log fica vazio porque, numa recuperação, um pedido sem decisão gravada é abortado. É a
+        **presunção de aborto**. Na versão original, ela dispensa até o “feito” de quem aborta. O
+        “cancelado” de Pedidos não é uma parte da compra. É só o registro de que ela não
+        aconteceu.""",
+    funcoes=[abortar_em_todos, servico_pagamentos.estornar],
 )
 
 QUEDA = Capitulo(
@@ -213,51 +225,100 @@ QUEDA = Capitulo(
     aba="Queda",
     titulo="Pagamentos cai antes de responder",
     introducao="""
-        Um programa pode **cair** a qualquer momento. Ele perde o que tinha na memória, mas o
-        banco dele continua lá.
-
-        O coordenador só espera um voto até um prazo (**timeout**), e depois conta o silêncio como
-        NÃO. Já uma fila guarda o evento até o setor avisar que terminou. Esse aviso é o **ack**.
-
-        Ana pede 2 livros. Pagamentos grava, cai antes de responder e só volta bem mais tarde.""",
+        Um programa pode **cair** a qualquer momento. Ele perde o que tinha na memória, mas o banco
+        dele continua lá. Ana pede os livros. Pagamentos grava, cai antes de responder e só volta
+        bem mais tarde.""",
+    lados=(no_2pc("sucesso", ANTES_DE_RESPONDER), na_saga("sucesso", ANTES_DE_RESPONDER)),
+    lojas=(
+        "O coordenador só espera um voto até um prazo (**timeout**).",
+        "Uma fila guarda o evento até receber o ack, mesmo que demore.",
+    ),
     pergunta="Em qual loja Ana acaba recebendo os livros?",
     opcoes=EM_QUAL_LOJA,
     certa="Só na saga",
-    lados=(no_2pc("sucesso", PAGAMENTOS_CAI), na_saga("sucesso", PAGAMENTOS_CAI)),
-    com_anotacoes=True,
     legendas=[
-        Legenda(ESQUERDA, "coordenador", "Pagamentos não responde", """
-            Pagamentos grava a promessa e cai. O prazo acaba, e o coordenador conta
-            [o silêncio](silencio) como NÃO."""),
-        Legenda(ESQUERDA, "pedidos", "feito", """
-            O pedido é cancelado, mas [a promessa e a trava de Pagamentos](pagamentos.banco)
-            continuam no banco, porque ele ainda não sabe a decisão."""),
-        Legenda(ESQUERDA, "pagamentos", "feito", """
-            Pagamentos volta, e começa a **recuperação** (R1 a R3). O coordenador pergunta quem
-            ainda tem promessas. Como [o log](log) não tem CONFIRMAR, manda abortar."""),
-        Legenda(DIREITA, "pagamentos", "Pagamentos cai", """
-            Na saga, Pagamentos cobra e, no mesmo COMMIT, [anota a resposta](pagamentos.anotacao)
-            que vai dar. Então cai, sem dar o ack, e o evento continua na fila."""),
-        Legenda(DIREITA, "pagamentos", "ack", """
-            Na volta, [Pagamentos recebe o mesmo evento de novo](pagamentos.programa). Como
-            acha a anotação, não cobra. Só publica a resposta anotada (o asterisco marca isso)
-            e dá o ack."""),
-        Legenda(DIREITA, *VEREDITO, """
-            A saga segue, e [Ana pagou uma vez só](pagamentos.gravado). Receber o mesmo evento
-            duas vezes, com o efeito de uma, é a **idempotência**."""),
+        Legenda(ESQUERDA, "coordenador", "silencio", """
+            Pagamentos grava a promessa e cai, sem votar. [O prazo acaba](pagamentos.voto). O
+            coordenador não tem como saber se Pagamentos caiu ou só está lento, e conta o voto que
+            não veio como NÃO."""),
+        Legenda(ESQUERDA, *ATE_PARAR, """
+            O pedido é cancelado, mas
+            [a promessa e a trava de Pagamentos](pagamentos.cartao pagamentos.trava) continuam no
+            banco. Só vão sair quando ele voltar e souber a decisão."""),
+        Legenda(ESQUERDA, "pagamentos", "reinicio", """
+            Pagamentos volta, e começa a **recuperação**. O coordenador pergunta quem está em
+            dúvida, e [só Pagamentos está](pagamentos.duvida)."""),
+        Legenda(ESQUERDA, *ATE_PARAR, """
+            Como [o log](log) não tem CONFIRMAR, o coordenador manda abortar. Pagamentos
+            [descarta a promessa](pagamentos.cartao) e solta a trava."""),
+        Legenda(DIREITA, "pagamentos", "queda", """
+            Na saga, Pagamentos cobra e cai. Sem o ack,
+            [o evento vai vir de novo](pagamentos.evento), e Ana não pode pagar duas vezes. É por
+            isso que todo setor [anota o evento e a resposta](pagamentos.anotacao) no mesmo COMMIT
+            do trabalho."""),
+        Legenda(DIREITA, "pagamentos", "releitura", """
+            Pagamentos volta, e a fila [entrega o mesmo evento de novo](pagamentos.evento). Ele
+            [acha a anotação](pagamentos.anotacao), então não cobra outra vez."""),
+        Legenda(DIREITA, *ATE_PARAR, """
+            Pagamentos só [publica a resposta anotada](envio.recebido), e a saga segue. Receber
+            [o mesmo evento duas vezes](pagamentos.repetido), com o efeito de uma, é a
+            **idempotência**."""),
     ],
     resposta="""
-        O nosso coordenador cancela no fim do prazo e não tenta de novo. A saga faz a venda, mas
-        Ana espera sem prazo, e já cobrada.""",
+        O nosso coordenador [cancela](esquerda/veredito) no fim do prazo e não tenta de novo. A saga
+        [faz a venda](direita/veredito), mas Ana espera sem prazo, e já cobrada.""",
     saiba_mais="""
-        O silêncio só conta como NÃO na fase 1. Na fase 2, a decisão já foi tomada, e o
-        coordenador repete o aviso até ouvir “feito”.
-
         O 2PC não obriga a perder a venda, porque o pedido poderia ser tentado outra vez. E a saga
-        depende do broker. Se ele cai, todos os pedidos esperam.
+        depende do RabbitMQ. Se ele cai, todos os pedidos esperam.
 
-        As anotações são a **caixa de entrada** (inbox) e a **caixa de saída** (outbox) numa tabela
-        só. Um serviço que as usa é um **consumidor idempotente**.""",
+        Todos os setores anotam, embora o palco só mostre a anotação de quem caiu. As anotações são
+        a **caixa de entrada** (inbox) e a **caixa de saída** (outbox) numa tabela só. Um serviço
+        que as usa é um **consumidor idempotente**. Nas raias, * marca a resposta relida.""",
+    funcoes=[recuperar, Servico.agir_uma_vez],
+)
+
+DEPOIS_DO_SIM = Capitulo(
+    id="depois-do-sim",
+    aba="Após o SIM",
+    titulo="Pagamentos cai depois de responder",
+    introducao="É a mesma compra, e Pagamentos cai de novo, só que um instante mais tarde.",
+    lados=(no_2pc("sucesso", DEPOIS_DE_RESPONDER), na_saga("sucesso", DEPOIS_DE_RESPONDER)),
+    lojas=(
+        "Quando cai, Pagamentos já disse SIM.",
+        "Quando cai, Pagamentos já publicou a resposta, mas ainda não deu o ack.",
+    ),
+    pergunta="Com quatro SIM e Pagamentos fora do ar, o coordenador…",
+    opcoes=["Aborta, como antes", "Só decide quando ele voltar", "Confirma assim mesmo"],
+    certa="Confirma assim mesmo",
+    legendas=[
+        Legenda(ESQUERDA, *ATE_PARAR, """
+            Com quatro SIM, a decisão vai para o log, e [o silêncio](pagamentos.aviso) já não muda
+            nada. O pacote sai, e Ana ainda não pagou, mas vai pagar quando Pagamentos voltar. Até
+            lá, [o saldo dela fica travado](pagamentos.trava)."""),
+        Legenda(ESQUERDA, "pagamentos", "reinicio", """
+            Pagamentos volta, [ainda em dúvida](pagamentos.duvida). Ele prometeu cobrar, mas não
+            sabe o que foi decidido."""),
+        Legenda(ESQUERDA, *ATE_PARAR, """
+            O log tem CONFIRMAR, então o coordenador [repete o aviso](pagamentos.aviso). A promessa
+            é cumprida, e [só agora Ana paga](pagamentos.cartao)."""),
+        Legenda(DIREITA, *ATE_PARAR, """
+            Na saga, a resposta já saiu, e a compra termina sem Pagamentos. Só fica na fila
+            [o evento sem ack](pagamentos.evento)."""),
+        Legenda(DIREITA, *ATE_PARAR, """
+            Na volta, Pagamentos [acha a anotação](pagamentos.anotacao) e só repete a resposta.
+            Envio e Pedidos também recebem [um evento repetido](repetido) e fazem o mesmo. Ana paga
+            uma vez, e sai um pacote só."""),
+    ],
+    resposta="""
+        Pagamentos já tinha votado, então o coordenador decide sem ele. Depois, é só
+        [repetir o aviso](pagamentos.aviso) até Pagamentos responder.""",
+    saiba_mais="""
+        O 2PC garante que todos chegam ao mesmo fim, e não que chegam ao mesmo tempo. Por isso o
+        pacote pode sair antes da cobrança. A trava impede que Ana gaste esse saldo enquanto isso.
+
+        O nosso coordenador repete o aviso na recuperação. Um de verdade insiste de tempos em
+        tempos.""",
+    funcoes=[confirmar_em_todos, Participante.confirmar],
 )
 
 SEM_ANOTAR = Capitulo(
@@ -265,13 +326,20 @@ SEM_ANOTAR = Capitulo(
     aba="Sem anotar",
     titulo="E se ninguém anotasse nada?",
     introducao="""
-        Vamos tirar uma peça de cada loja, para ver se ela faz falta. Ana pede os mesmos livros.
-
-        O 2PC deixa o log vazio. O coordenador cai depois de mandar só Envio confirmar e,
-        na volta, aborta tudo o que não está no log.
-
-        A saga fica sem as anotações e sem outra defesa contra uma repetição. Pagamentos cobra e
-        cai antes do ack, como no capítulo anterior.""",
+        Vamos tirar uma peça de cada loja, para ver se ela faz falta. Ana pede os mesmos livros.""",
+    lados=(
+        Lado("2PC sem log", ComPromessas(prometer_e_cumprir, CENARIOS["sucesso"], cair_em=10),
+             ["python tests/aula/degraus_2pc.py 3"]),
+        Lado("Saga sem anotações",
+             SemDefesas(trabalho_e_ack, CENARIOS["sucesso"], quem_cai=ANTES_DE_RESPONDER),
+             ["python tests/aula/degraus_saga.py 3"]),
+    ),
+    lojas=(
+        """**Sem o log.** O coordenador cai depois de mandar só Envio confirmar e, na volta, aborta
+        tudo o que está em dúvida.""",
+        """**Sem as anotações**, e sem outra defesa contra uma repetição. Pagamentos cobra e cai
+        antes de responder.""",
+    ),
     pergunta="Quanto Ana paga pelos livros de R$ 100,00?",
     opcoes=[
         "R$ 100,00 nas duas lojas",
@@ -279,78 +347,81 @@ SEM_ANOTAR = Capitulo(
         "R$ 200,00 no 2PC, e nada na saga",
     ],
     certa="Nada no 2PC, e R$ 200,00 na saga",
-    lados=(
-        Lado("2PC sem log", ComPromessas(prometer_e_cumprir, CENARIOS["sucesso"], cair_em=10)),
-        Lado(
-            "Saga sem as anotações",
-            SemDefesas(trabalho_e_ack, CENARIOS["sucesso"], quem_cai=PAGAMENTOS_CAI),
-        ),
-    ),
     legendas=[
-        Legenda(ESQUERDA, "coordenador", "Coordenador morre", """
-            Os quatro prometem, e o coordenador decide confirmar, mas só na memória.
-            [Envio despacha](envio.gravado), e o coordenador cai antes de avisar os outros."""),
-        Legenda(ESQUERDA, "pedidos", "feito", """
-            Na volta, ele não se lembra de ter decidido e [aborta as outras três](descartado). O
-            pacote já saiu, de graça."""),
-        Legenda(DIREITA, "pagamentos", "Pagamentos cai", """
-            Na saga, Pagamentos cobra e cai, sem anotar nada. Como não houve ack,
-            [o evento continua na fila](pagamentos.fila)."""),
-        Legenda(DIREITA, *VEREDITO, """
-            Na volta, o evento vem de novo, e [Pagamentos cobra outra vez](pagamentos.gravado). A
-            fila entrega **pelo menos uma vez**, e não exatamente uma."""),
+        Legenda(ESQUERDA, "coordenador", "queda", """
+            Os quatro prometem, e o coordenador decide confirmar, [sem gravar a decisão](log). Envio
+            despacha, e o coordenador cai antes de avisar os outros."""),
+        Legenda(ESQUERDA, *ATE_PARAR, """
+            Na volta, ele não se lembra de ter decidido e aborta os três que estão em dúvida.
+            [O pacote já saiu](envio.cartao), de graça."""),
+        Legenda(DIREITA, "pagamentos", "queda", """
+            Na saga, Pagamentos cobra e cai, [sem anotar nada](pagamentos.anotacao). Como não houve
+            ack, o evento continua na fila."""),
+        Legenda(DIREITA, *ATE_PARAR, """
+            Na volta, [o evento vem de novo](pagamentos.repetido), e
+            [Pagamentos cobra outra vez](pagamentos.cartao). A fila entrega **pelo menos uma vez**,
+            e não exatamente uma."""),
     ],
     resposta="""
-        As duas lojas só resistem a uma queda porque gravam o que vão precisar lembrar. O 2PC grava
-        a decisão, e a saga, a resposta.""",
+        Só resiste a uma queda quem grava o que vai precisar lembrar. O 2PC grava a decisão, e a
+        saga, a resposta. Sem isso, [a conta sai errada](veredito).""",
     saiba_mais="""
         Gravar a decisão antes de avisar é a regra do **log antecipado** (write-ahead). A gravação
         é **forçada**, ou seja, o coordenador espera ela chegar ao disco.
 
         Dar o ack antes do trabalho só trocaria o erro. A entrega seria **no máximo uma vez**, e
-        uma queda perderia o evento.""",
+        uma queda perderia o evento.
+
+        Os comandos abaixo rodam estas mesmas funções, mas procuram sozinhos a queda que as quebra,
+        e ela pode ser outra.""",
+    funcoes=[prometer_e_cumprir, trabalho_e_ack],
 )
 
 BLOQUEIO = Capitulo(
     id="bloqueio",
     aba="Bloqueio",
-    titulo="Cai o programa que iniciou o pedido",
+    titulo="Cai quem iniciou o pedido",
     introducao="""
         As duas lojas estão inteiras de novo. Agora cai o programa que começa o pedido e dá a
-        resposta ao cliente. No 2PC, é o coordenador. Na saga, é Pedidos.
-
-        Ana pede 2 livros, e a queda vem no mesmo ponto dos dois lados, logo depois que Estoque
-        responde. Até quem caiu voltar, nenhuma das lojas começa outro pedido.""",
+        resposta ao cliente. Enquanto isso, outro sistema, que usa o mesmo Estoque, também quer
+        vender livros.""",
+    lados=(
+        no_2pc("sucesso", cair_em=8),
+        na_saga("sucesso", pedidos_cai_apos="p-1:pagamento.aprovado"),
+    ),
+    lojas=(
+        "Cai o coordenador, depois do último SIM e antes de decidir.",
+        "Cai Pedidos, quando a notícia do pagamento já espera na fila de Envio.",
+    ),
     pergunta="Em qual loja o pacote de Ana sai antes de o programa voltar?",
     opcoes=EM_QUAL_LOJA,
     certa="Só na saga",
-    lados=(
-        no_2pc("sucesso", cair_em=4),
-        na_saga("sucesso", pedidos_cai_apos="p-1:estoque.reservado"),
-    ),
-    com_anotacoes=True,
     legendas=[
-        Legenda(ESQUERDA, "coordenador", "Coordenador morre", """
-            Estoque prometeu, só fala com o coordenador e não pode decidir sozinho. Essa espera
-            é o **bloqueio** do 2PC. Até lá, [os 100 livros ficam travados](estoque.trava), até
-            para outros programas."""),
-        Legenda(DIREITA, "pedidos", "Pedidos morre", """
-            Na saga, Pedidos cai no mesmo ponto. Os 2 livros de Ana estão reservados, e
-            [os outros 98](estoque.rodape) não estão travados."""),
-        Legenda(DIREITA, *VEREDITO, """
-            Pagamentos e Envio não precisam de Pedidos para trabalhar. O pacote sai, e a notícia
-            espera [na fila de Pedidos](pedidos.fila)."""),
+        Legenda(ESQUERDA, "coordenador", "queda", """
+            Os quatro prometeram, e nenhum pode decidir sozinho. Essa espera é o **bloqueio** do
+            2PC. Até o coordenador voltar, [os 100 livros ficam travados](estoque.trava), e o outro
+            sistema não vende nenhum."""),
+        Legenda(DIREITA, "pedidos", "queda", """
+            Na saga, Pedidos cai com [um evento na fila de Envio](envio.evento). Os 2 livros de Ana
+            estão reservados, e o outro sistema pode vender [os 98 que sobram](estoque.rodape)."""),
+        Legenda(DIREITA, *ATE_PARAR, """
+            Envio não precisa de Pedidos para trabalhar. O pacote sai, e a notícia espera
+            [na fila de Pedidos](pedidos.evento), que vai concluir a compra quando voltar."""),
     ],
     resposta="""
-        O pacote saiu, embora Ana siga sem resposta. O 2PC [segura os livros](estoque.trava). A
-        saga teria parado se caísse o próximo a agir.""",
+        O 2PC [segura os livros](estoque.trava). Na saga, [o pacote saiu](direita/envio.cartao),
+        embora Ana siga sem resposta. Ele não sairia se caísse o próximo setor a agir, ou o
+        RabbitMQ.""",
     saiba_mais="""
-        Perguntar aos outros participantes (a **terminação cooperativa**) ajudaria aqui. Pagamentos
-        ainda não votou, então todos poderiam abortar. Os nossos só falam com o coordenador. O
-        próximo capítulo mostra o caso em que nem perguntar adianta.
+        Perguntar aos outros participantes (a **terminação cooperativa**) não ajudaria aqui, porque
+        todos estão em dúvida. Só ajudaria se algum soubesse a decisão ou ainda não tivesse votado
+        SIM. Os nossos só falam com o coordenador.
 
         O palco desenha programas separados, como a literatura. No nosso monolito, os cinco são um
-        processo só, que cai inteiro, e as promessas e as travas ficam nos bancos.""",
+        processo só, que cai inteiro, e as promessas e as travas ficam nos bancos. Para ver o outro
+        sistema esbarrar na trava, rode `python monolito/app.py --sem-recuperar` antes de
+        recuperar.""",
+    funcoes=[Participante.preparar, servico_estoque.reservar],
 )
 
 DECISAO = Capitulo(
@@ -358,36 +429,39 @@ DECISAO = Capitulo(
     aba="Decisão",
     titulo="Por que Estoque não desiste de esperar?",
     introducao="""
-        Segurar 100 livros custa caro. Parece que Estoque podia decidir sozinho, depois de um tempo.
-
-        Agora os dois lados são o 2PC. Os quatro setores dizem SIM ao pedido de Ana, e o
-        coordenador cai sem avisar ninguém. De um lado, ele cai logo antes de gravar a decisão. Do
-        outro, logo depois. Na volta, ele confirma o que está no log e aborta o resto.""",
-    pergunta="Se todos disseram SIM, o que Estoque pode fazer sozinho, sem risco de errar?",
-    opcoes=["Abortar", "Confirmar", "Nenhum dos dois"],
-    certa="Nenhum dos dois",
+        Agora **os dois lados são o 2PC**, e o primeiro é a história do capítulo anterior. Os quatro
+        setores dizem SIM, e o coordenador cai sem avisar ninguém. Segurar 100 livros custa caro, e
+        parece que Estoque podia decidir sozinho.""",
     lados=(
         no_2pc("sucesso", cair_em=8, titulo="2PC: cai antes de decidir"),
         no_2pc("sucesso", cair_em=9, titulo="2PC: cai depois de decidir"),
     ),
+    lojas=(
+        "Ele cai logo **antes** de gravar a decisão.",
+        "Ele cai logo **depois** de gravar a decisão.",
+    ),
+    pergunta="Se todos disseram SIM, o que Estoque pode fazer sozinho, sem risco de errar?",
+    opcoes=["Abortar", "Confirmar", "Nenhum dos dois"],
+    certa="Nenhum dos dois",
     legendas=[
-        Legenda(AMBOS, "envio", "SIM", "Até [o último SIM](envio.sim), os dois lados são iguais."),
-        Legenda(AMBOS, "coordenador", "Coordenador morre", """
-            O coordenador cai. A única diferença está [no log](log), que os setores não veem."""),
-        Legenda(AMBOS, *VEREDITO, """
-            Na volta, [a recuperação](recuperacao) segue o log. Sem a decisão, aborta. Com ela,
-            confirma, e a venda é salva."""),
+        Legenda(AMBOS, "coordenador", "queda", """
+            Todos dizem SIM, e o coordenador cai. A única diferença entre os dois lados está
+            [no log](log), que os setores não veem. Eles vão esperar até ele voltar."""),
+        Legenda(AMBOS, *ATE_PARAR, """
+            Na volta, ele pergunta quem está em dúvida e segue o log. Sem a decisão,
+            [aborta](esquerda/estoque.aviso). Com ela, [confirma](direita/estoque.aviso)."""),
     ],
-    cena_da_resposta=1,
+    cena_da_resposta=0,
     resposta="""
-        Na queda, [Estoque vê o mesmo nos dois casos](estoque.banco), e os outros também. Se
-        confirmasse, erraria no primeiro. Se abortasse, no segundo.""",
+        Voltemos ao instante da queda: [Estoque vê o mesmo nos dois casos](estoque.cartao
+        estoque.trava). Se confirmasse, erraria no primeiro. Se abortasse, no segundo.""",
     saiba_mais="""
-        Perguntar aos outros participantes só ajuda se algum sabe a decisão ou ainda não votou SIM.
-        Aqui, todos estão em dúvida.
+        Perguntar aos outros participantes não adianta, porque eles também veem o mesmo nos dois
+        casos.
 
         Quem desiste assim mesmo toma uma **decisão heurística** e arrisca a atomicidade. Na
         prática, o remédio é replicar o log do coordenador por **consenso** (Paxos, Raft).""",
+    funcoes=[conduzir, recuperar],
 )
 
 TRAVAS = Capitulo(
@@ -395,44 +469,47 @@ TRAVAS = Capitulo(
     aba="Travas",
     titulo="Para que serve uma trava?",
     introducao="""
-        Agora chegam dois pedidos ao mesmo tempo, e ninguém cai. Há 50 canecas. Ana pede 30, Carla
-        pede 30, e as duas podem pagar.
-
-        Os dois lados são o 2PC, mas no segundo ninguém trava nada. Nesta loja, Estoque só
-        confere a prateleira para votar, e as canecas saem na fase 2.""",
-    pergunta="Sem as travas, o que Estoque responde?",
-    opcoes=["SIM às duas", "SIM a uma, e NÃO à outra", "NÃO às duas"],
-    certa="SIM às duas",
+        Dois pedidos ao mesmo tempo deveriam terminar como se um tivesse vindo depois do outro. Essa
+        garantia é o **isolamento**. Há 50 canecas. Ana pede 30, Carla pede 30, as duas podem pagar,
+        e ninguém cai.""",
     lados=(
         Lado("2PC com travas", Loja2PC(CODIGO_REAL, TRINTA_CANECAS_CADA)),
         Lado("2PC sem travas", SemTravas(CODIGO_REAL, TRINTA_CANECAS_CADA)),
     ),
+    lojas=(
+        "É o 2PC de sempre. Estoque confere a prateleira para votar, e as canecas só saem na fase 2.",
+        "Também é o 2PC, mas aqui ninguém trava nada.",
+    ),
+    pergunta="Sem as travas, o que Estoque responde?",
+    opcoes=["SIM às duas", "SIM a uma, e NÃO à outra", "NÃO às duas"],
+    certa="SIM às duas",
     legendas=[
         Legenda(ESQUERDA, "estoque", "espera", """
-            Ana (A) chega primeiro a Estoque e trava as canecas.
-            [O pedido de Carla (C) espera](espera)."""),
-        Legenda(ESQUERDA, *VEREDITO, """
+            Ana chega primeiro. Estoque promete 30 canecas a ela e [trava todas as 50](trava), que
+            são uma linha só da tabela. [Carla espera](carla.selo)."""),
+        Legenda(ESQUERDA, *ATE_PARAR, """
             A trava só sai quando Ana leva as 30. Aí Estoque confere a prateleira, acha 20 e
-            [diz NÃO a Carla](recusa)."""),
-        Legenda(DIREITA, "pagamentos", "SIM", """
-            Sem a trava, ninguém espera. Estoque vê 50 canecas nas duas vezes e
-            [promete 30 a cada uma](estoque.promessa)."""),
-        Legenda(DIREITA, *VEREDITO, """
-            O coordenador confirma os dois pedidos. Envio despacha, e Carla paga, mas só restam 20
-            canecas, e [Estoque não tem como cumprir o SIM](quebrou)."""),
+            [diz NÃO a Carla](carla.recusa)."""),
+        Legenda(DIREITA, "pagamentos", "sim", """
+            Sem a trava, ninguém espera. Estoque vê 50 canecas nas duas vezes e promete 30 a cada
+            uma. [Dez canecas foram prometidas às duas](a-mais)."""),
+        Legenda(DIREITA, *ATE_PARAR, """
+            O coordenador confirma os dois pedidos. Carla paga, e Envio despacha uma caixa que
+            [Estoque não tem como encher](carla.problema), porque só restam 20 canecas."""),
     ],
     resposta="""
-        Sem a trava, [o SIM não garante nada](quebrou). Com ela, o preço é a espera.""",
+        Sem a trava, [o SIM não garante nada](carla.problema). O isolamento não vem do 2PC, e sim
+        das travas, e o preço é [a espera](carla.espera).""",
     saiba_mais="""
-        O 2PC dá a atomicidade. O isolamento vem de pegar as travas antes de usar os dados e só
-        soltá-las no fim, que é o **travamento em duas fases** estrito (strict two-phase locking,
-        2PL). Apesar do nome, é outro protocolo.
+        Pegar as travas antes de usar os dados e só soltá-las no fim é o **travamento em duas
+        fases** estrito (strict two-phase locking, 2PL). Apesar do nome, é outro protocolo.
 
         Sem as travas, o nosso monolito terminaria com um erro no último passo de Estoque, porque o
         banco recusa uma quantidade negativa. Aqui, deixamos os outros seguirem.
 
         Travas não são o único jeito de isolar. Com **snapshots**, quem lê não espera, e o segundo
         a escrever é abortado, mas o resultado nem sempre é serializável.""",
+    funcoes=[Participante.esperar_as_travas, estoque.prometer],
 )
 
 DISPUTA = Capitulo(
@@ -440,69 +517,49 @@ DISPUTA = Capitulo(
     aba="Disputa",
     titulo="Os dois últimos notebooks",
     introducao="""
-        Dois pedidos ao mesmo tempo deveriam terminar como se um tivesse vindo depois do outro.
-        Essa garantia é o **isolamento**. O 2PC volta a ter as travas. Na nossa saga, cada
-        passo é isolado, mas nada fica travado entre um passo e outro, e a reserva sai da
-        prateleira na hora.
-
-        Restam 2 notebooks. Carla pede os dois, mas não tem saldo. Logo atrás, antes de Pagamentos
-        recusar Carla, chega Ana, que também pede os dois e pode pagar.""",
+        Restam 2 notebooks. Carla pede os dois, mas não tem saldo. Antes de Pagamentos recusar
+        Carla, chega Ana, que também pede os dois e pode pagar.""",
+    lados=(no_2pc("disputa"), na_saga("disputa")),
+    lojas=(
+        "O 2PC volta a ter as travas.",
+        "Nada fica travado entre um passo e outro, e a reserva sai da prateleira na hora.",
+    ),
     pergunta="Em qual loja Ana leva os notebooks?",
     opcoes=EM_QUAL_LOJA,
     certa="Só no 2PC",
-    lados=(no_2pc("disputa"), na_saga("disputa")),
     legendas=[
-        Legenda(ESQUERDA, "pagamentos", "NÃO", """
-            Carla (C) trava os notebooks, e [Ana (A) espera](espera). Pagamentos recusa Carla."""),
-        Legenda(ESQUERDA, "estoque", "SIM", """
-            [A promessa de Carla é abortada](estoque.descartado), sem ter tirado nada da prateleira.
-            A trava sai antes do prazo de Ana, e Estoque promete os notebooks a ela."""),
-        Legenda(ESQUERDA, *VEREDITO, "Os outros também dizem SIM, e [Ana leva](envio.gravado)."),
-        Legenda(DIREITA, "estoque", "ack", """
-            Na saga, Estoque [reserva para Carla](estoque.gravado) sem saber se ela pode pagar. Ana
-            vem logo atrás, encontra a prateleira vazia e é recusada."""),
-        Legenda(DIREITA, *VEREDITO, """
-            Só depois Pagamentos recusa Carla, e [os notebooks voltam](compensacao). Ana viu o
-            trabalho de uma saga que ainda ia voltar atrás, uma **leitura suja**
-            entre sagas."""),
+        Legenda(ESQUERDA, "estoque", "espera", """
+            Carla chega primeiro, e Estoque [trava os notebooks](trava), que continuam na
+            prateleira. [Ana espera](ana.selo)."""),
+        Legenda(ESQUERDA, "pagamentos", "recusa", """
+            [Pagamentos recusa Carla](carla.recusa), que não tem saldo.
+            [Ana continua esperando](ana.selo), até o coordenador abortar o pedido de Carla."""),
+        Legenda(ESQUERDA, *ATE_PARAR, """
+            A trava sai antes de o prazo de Ana acabar. Todos dizem SIM, e
+            [Ana leva os notebooks](ana.selo)."""),
+        Legenda(DIREITA, "estoque", "recusa", """
+            Na saga, Estoque reserva para Carla sem saber se ela pode pagar. Ana vem logo atrás,
+            [encontra a prateleira vazia](prateleira) e é recusada."""),
+        Legenda(DIREITA, *ATE_PARAR, """
+            Só depois [Pagamentos recusa Carla](carla.recusa), e
+            [os notebooks voltam](carla.compensacao). Ana viu uma reserva que tinha COMMIT, mas ia
+            ser desfeita."""),
     ],
     resposta="""
-        Com um pedido depois do outro, em qualquer ordem, Ana levaria os notebooks. A saga
-        inteira não é isolada, e [ninguém levou](estoque.rodape).""",
+        Falta isolamento à saga: [Ana viu uma reserva que ia ser desfeita](ana.recusa). O 2PC a fez
+        esperar, e também perderia a venda se o prazo dela acabasse antes de a trava sair.""",
     saiba_mais="""
-        A reserva que Ana viu já tinha COMMIT, então o banco de Estoque não fez nenhuma leitura
-        suja. O termo, que é de Richardson, fala da saga inteira, que ainda não tinha terminado.
+        Com um pedido depois do outro, em qualquer ordem, Ana levaria os notebooks.
 
-        Uma saída é a **trava semântica**, que marca a reserva como provisória, para Ana esperar
-        ou tentar de novo.
+        Num banco, **leitura suja** é ler o que não teve COMMIT, e isso não aconteceu em Estoque.
+        Richardson estende o termo à saga inteira, que ainda não tinha terminado. Uma saída é a
+        **trava semântica**, que marca a reserva como provisória.
 
-        Aqui, o nosso 2PC venderia a Ana até sem as travas, porque só tira os notebooks da
-        prateleira na fase 2.""",
+        Aqui, o nosso 2PC venderia a Ana até sem as travas, porque só mexe na prateleira na
+        fase 2.""",
+    funcoes=[estoque.prometer, servico_estoque.reservar],
 )
 
-CAPITULOS = [PROBLEMA, SUCESSO, RECUSA, QUEDA, SEM_ANOTAR, BLOQUEIO, DECISAO, TRAVAS, DISPUTA]
-
-TITULO_DO_RESUMO = "Qual escolher?"
-COMPARACAO = [
-    ("", "2PC com travas", "Saga coreografada"),
-    ("Alguém recusa", "quem prometeu aborta", "quem já gravou compensa"),
-    ("Um setor cai", "sem o voto dele, o pedido é abortado", "quem precisa dele espera"),
-    ("Cai quem iniciou", "as travas ficam até ele voltar", "os outros seguem, sem concluir"),
-    ("Dois querem o mesmo", "um espera, até um prazo", "um vê o que o outro pode desfazer"),
+CAPITULOS = [
+    PROBLEMA, SUCESSO, RECUSA, QUEDA, DEPOIS_DO_SIM, SEM_ANOTAR, BLOQUEIO, DECISAO, TRAVAS, DISPUTA,
 ]
-CONSELHO = """
-Se tudo cabe num banco só, use um COMMIT e mais nada.
-
-Escolha o **2PC**, com travas, se um caso como o dos notebooks não pode acontecer. Você precisa
-controlar todos os bancos e ter uma rede rápida, porque cada mensagem lenta prolonga as travas.
-
-Escolha a **saga** se os passos demoram ou são de equipes diferentes. Você vai programar as
-compensações e o isolamento que faltar."""
-
-EXPLORE = """
-Escolha um pedido e uma falha e avance. As duas lojas andam juntas. Para começar, faça
-Pagamentos cair depois de responder. (Se Pedidos cai, ele publica de novo o que está pendente.)"""
-NO_MEIO = """
-Quem caiu continua fora do ar. Parar no meio ainda não é dar errado, e o placar diz o que acontece
-na volta."""
-NO_FIM = "Fim. Compare os dois placares ou escolha outra falha."

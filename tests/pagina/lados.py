@@ -1,34 +1,29 @@
-"""Um lado da página: uma loja simulada, os comandos que fazem o mesmo e o código de cada passo."""
+"""Um lado da página: uma loja simulada e os comandos que fazem o mesmo de verdade."""
 
-import ast
 import sqlite3
-import textwrap
 from collections.abc import Sequence
-from functools import cache
-from pathlib import Path
 from types import SimpleNamespace
 from typing import Any, NamedTuple
 
 from app import participantes_de
 from comum.opcoes import QuemCai
-from comum.pasta import RAIZ
 from comum.raias import Passo
 from duas_fases.falhas import ParticipanteNaRede, Rede
 from duas_fases.participante import Participante, SemResposta
 from simulacao import loja_2pc, loja_saga
 from simulacao.casos import DE_UM_PEDIDO, DISPUTA
 from simulacao.loja import LojaSimulada
-from simulacao.narrador import Linha
 
 CENARIOS = {**DE_UM_PEDIDO, "disputa": DISPUTA}
 
 
 class Lado(NamedTuple):
-    """Uma loja simulada, pronta para rodar. comandos: os que fazem o mesmo de verdade, se há."""
+    """Uma loja simulada, pronta para rodar."""
 
     titulo: str
     loja: LojaSimulada
-    comandos: Sequence[str] = ()
+    comandos: Sequence[str] = ()  # os que fazem o mesmo de verdade, se há
+    digitar: str = ""  # o que digitar no lançador depois da queda
 
 
 def no_2pc(
@@ -46,13 +41,14 @@ def no_2pc(
 
 def na_saga(cenario: str, quem_cai: QuemCai | None = None, pedidos_cai_apos: str = "") -> Lado:
     """Devolve o lado dos microsserviços de verdade. pedidos_cai_apos: o id de um evento."""
+    loja = loja_saga.LojaSaga(loja_saga.CODIGO_REAL, CENARIOS[cenario], quem_cai, pedidos_cai_apos)
+    if pedidos_cai_apos:  # --falha não derruba Pedidos
+        return Lado("Saga", loja)
     programa = "python orquestracao.py"
     comandos = [f"{programa} --limpar", f"{programa} --cenario {cenario}"]
     if quem_cai:
         comandos[-1] += f" --falha {':'.join(quem_cai)}"
-        comandos.append(f"(depois da queda, digite {quem_cai.quem})")
-    loja = loja_saga.LojaSaga(loja_saga.CODIGO_REAL, CENARIOS[cenario], quem_cai, pedidos_cai_apos)
-    return Lado("Saga", loja, [] if pedidos_cai_apos else comandos)
+    return Lado("Saga", loja, comandos, quem_cai.quem if quem_cai else "")
 
 
 class ParticipanteSemTravas(ParticipanteNaRede):
@@ -82,19 +78,3 @@ class SemTravas(loja_2pc.Loja2PC):
     def dar_passo(self, passo: Passo) -> None:
         """Um SIM não diz o que trava."""
         super().dar_passo(passo._replace(nota="") if passo.tipo == "sim" else passo)
-
-
-@cache
-def trecho(linha: Linha) -> dict[str, object]:
-    """Devolve a linha de código, com as vizinhas, o arquivo e o nome da função."""
-    arquivo = Path(linha.arquivo).resolve()
-    fonte = arquivo.read_text("utf-8")
-    funcoes = [no for no in ast.walk(ast.parse(fonte)) if isinstance(no, ast.FunctionDef)]
-    funcao = max((no for no in funcoes if no.lineno <= linha.numero), key=lambda no: no.lineno)
-    primeira = max(linha.numero - 2, funcao.lineno)
-    linhas = fonte.splitlines()[primeira - 1 : min(primeira + 4, funcao.end_lineno or 0)]
-    return {
-        "onde": f"{arquivo.relative_to(RAIZ).as_posix()}, em {funcao.name}",
-        "atual": linha.numero,
-        "linhas": list(enumerate(textwrap.dedent("\n".join(linhas)).split("\n"), primeira)),
-    }

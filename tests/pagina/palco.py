@@ -1,163 +1,164 @@
-"""Encena uma história da simulação: a cada passo, o palco, o placar, as raias e uma frase.
+"""O que é um palco, e o que o do 2PC e o da saga têm em comum: os setores e os bancos deles."""
 
-Nada aqui é narrado à mão. As peças só mostram o que o narrador registrou.
-"""
-
-from collections import defaultdict
+from abc import ABC, abstractmethod
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from bancos import Bancos
-from comum.raias import Passo, Raias
-from duas_fases.diagrama import COORDENADOR
-from lados import Lado, trecho
-from mensagens import Arcos, Fios, Viagem
-from pecas import Clientes, Peca, numero, peca
-from placar import placar
-from simulacao.narrador import Registro, narrar, retratar
+from comum.raias import Tipo
+from historia import Historia, Mudanca, rodar
+from lados import Lado
+from pecas import FRENTE, FUNDO, Peca, Ponto, Rotulo, caixa, cilindro, fio, selo
 
-REPETICAO = {"recebe-de-novo": "recebeu de novo", "releitura": "recebeu de novo, já anotado"}
+SETORES = ["pedidos", "estoque", "pagamentos", "envio"]
 
 
-class Cena(NamedTuple):
-    """Como um lado fica depois de um passo. script.js lê os campos nesta ordem."""
+class Planta(NamedTuple):
+    """As medidas de um palco. O nome é a classe dele em estilo.css."""
 
-    palco: Peca
-    placar: Peca
-    raias: str  # o que o passo acrescenta ao desenho do terminal
-    fala: str = ""  # o passo numa frase
-    viagem: Viagem | None = None
-    codigo: dict[str, object] | None = None
+    nome: str
+    largura: int
+    altura: int
+    entre_colunas: int
+    coluna: int  # a largura de um setor
+    y_dos_setores: int
+
+    def setor(self, nome: str) -> Peca:
+        """Devolve o lugar do programa deste setor, como uma peça sem desenho."""
+        x = self.largura / 2 + (SETORES.index(nome) - 1.5) * self.entre_colunas
+        return Peca("", self.coluna, 36).em(Ponto(x, self.y_dos_setores))
+
+    def banco(self, nome: str) -> Peca:
+        """Devolve o banco deste setor, que vai dele até o pé do palco."""
+        topo = self.setor(nome).base.mais(y=24)
+        altura = self.altura - 6 - topo.y
+        banco = cilindro("banco", self.coluna, altura, "banco")
+        return banco.em(topo.mais(y=altura / 2), f"{nome}.banco", FUNDO)
 
 
-class Palco:
-    """Roda a história de um lado. cenas[n] é a que vem depois de n `registros`.
+LARGO = Planta("largo", 900, 452, 220, 200, 242)  # quando um lado está sozinho
+ESTREITO = Planta("estreito", 588, 452, 144, 132, 242)  # lado a lado, no celular e no papel
+MINIATURA = Planta("miniatura", 588, 222, 144, 132, 128)  # antes da aposta
 
-    com_anotacoes: se as da saga aparecem. Como os acks, elas só importam quando alguém cai.
-    """
 
-    def __init__(self, lado: Lado, com_anotacoes: bool):
+class Palco(ABC):
+    """Desenha a história de um lado. Levanta ValueError se não sabe desenhá-la."""
+
+    PEDIDOS: int  # quantos pedidos ele desenha
+    TIPOS: set[Tipo]  # e que passos
+
+    def __init__(self, lado: Lado):
         self.lado = lado
-        loja = lado.loja
-        self.registros = narrar(loja)
-        loja.recomecar(loja.plano, loja.observador)
-        self.retrato = self.gravado = retratar(loja)  # `gravado` não tem o que é provisório
-        self.alguem_cai = any(registro.passo.tipo == "queda" for registro in self.registros)
-        self.clientes = Clientes({id: p["cliente"].capitalize() for id, p in loja.pedidos.items()})
-        self.bancos = Bancos(loja, self.retrato, self.clientes, com_anotacoes)
-        self.setores = self.bancos.setores
-        self.tem_log = any(registro.passo.tipo == "pergunta" for registro in self.registros)
-        self.mensagens = (
-            Fios(self.setores, self.clientes, com_fases=self.tem_log)
-            if COORDENADOR in loja.raias
-            else Arcos(self.setores, self.clientes)
-        )
-        self.fora_do_ar = ""
-        self.marcas: dict[str, dict[str, Peca]] = defaultdict(dict)  # {raia: {assunto: a marca}}
-        self.deram_ack: set[str] = set()
-        self.linhas_do_log: list[Peca] = []
-        self.ultimo_numero = 0
-        self.raias = Raias(loja.raias)
-        de_quem = [f"{id} é o pedido de {nome}. " for id, nome in self.clientes.nomes.items()]
-        topo = f"{''.join(de_quem)}\n" if self.clientes.varios else ""
-        comeco = Cena(self._palco(), self._placar(None), topo + self.raias.cabecalho())
-        self.cenas = [comeco, *map(self._encenar, self.registros)]
+        self.historia = rodar(lado.loja)
+        pedidos = self.historia.pedidos.values()
+        produtos = {item["produto"] for pedido in pedidos for item in pedido["itens"]}
+        if len(pedidos) != self.PEDIDOS or len(produtos) != 1:
+            raise ValueError(f"este palco desenha {self.PEDIDOS} pedido(s), de um só produto")
+        for passo in self.historia.passos():
+            if passo.tipo not in self.TIPOS:
+                raise ValueError(f"este palco não desenha o passo {passo.texto!r}")
 
-    def cabecalho(self) -> Peca:
-        """Devolve o canto de cima do palco, com o título e o selo de cada cliente."""
-        nomes = self.clientes.nomes.items() if self.clientes.varios else ()
-        clientes = [peca("cliente", self.clientes.selo(id), nome) for id, nome in nomes]
-        lugar = "1 / 1" if isinstance(self.mensagens, Fios) else "1 / 1 / auto / 5"
-        return peca("cabecalho", peca("titulo", self.lado.titulo), *clientes, lugar=lugar)
+    @abstractmethod
+    def desenhar(self, historia: Historia, planta: Planta) -> Iterator[Peca]:
+        """Devolve as peças que mostram o último passo deste começo da história."""
 
-    def _encenar(self, registro: Registro) -> Cena:
-        passo, self.retrato = registro.passo, registro.retrato
-        if not any(raia.provisorio for raia in self.retrato.raias.values()):
-            self.gravado = self.retrato
-        self._marcar(passo)
-        self.bancos.receber(self.retrato, houve_rollback=passo.tipo == "rollback")
-        viagem = self.mensagens.receber(passo)
-        travadas = [nome for nome, raia in self.retrato.raias.items() if raia.travas]
-        return Cena(
-            self._palco(),
-            self._placar(registro),
-            "\n".join(self.raias.linhas(passo, travadas)),
-            self._falar(passo),
-            viagem,
-            registro.linha and trecho(registro.linha),
-        )
+    def cena(self, passo: int, planta: Planta) -> list[Peca]:
+        """Devolve tudo o que está no palco depois deste passo."""
+        titulo = Peca(Rotulo(self.lado.titulo, "titulo comeca").svg()).em(Ponto(14, 17))
+        return [titulo, *self.desenhar(self.historia.ate(passo), planta)]
 
-    def _placar(self, registro: Registro | None) -> Peca:
-        desfecho, fim = registro and registro.desfecho, self.registros[-1].retrato
-        return placar(self.gravado, desfecho, fim, self.fora_do_ar, self.clientes)
+    def miniatura(self) -> list[Peca]:
+        """Devolve o palco antes do primeiro passo, com um aviso do que vai acontecer."""
+        return [*self.cena(0, MINIATURA), *self.avisos()]
 
-    def _falar(self, passo: Passo) -> str:
-        quem = passo.de.capitalize()
-        if passo.para:
-            quem = f"De {quem} para {passo.para.capitalize()}"
-        if self.clientes.varios and passo.pedido:
-            quem += f", no pedido de {passo.pedido}"
-        nota = f" ({passo.nota})" if passo.nota else ""
-        texto = passo.texto + nota.replace("trava p-", "trava o pedido de p-")
-        return self.clientes.por_extenso(f"{texto}." if quem in texto else f"{quem}: {texto}.")
+    def avisos(self) -> Iterator[Peca]:
+        """Devolve as peças que só a miniatura tem."""
+        yield from ()
 
-    # --- os programas ---
 
-    def _marcar(self, passo: Passo) -> None:
-        """Guarda o que o passo deixa escrito na caixa de um programa ou no log."""
-        marcas, selo = self.marcas[passo.de], self.clientes.selo(passo.pedido)
-        texto = self.clientes.por_extenso(passo.texto)
-        if passo.tipo == "queda":
-            self.fora_do_ar = passo.de
-        elif passo.tipo == "reinicio":
-            self.fora_do_ar = ""
-            quando = f" após o passo {self.ultimo_numero}," if passo.de == COORDENADOR else ""
-            marcas["queda"] = peca("marca caiu", f"× caiu{quando} e voltou", de=passo.de)
-        elif passo.tipo == "recusa":
-            motivo = self.clientes.por_extenso(passo.nota or texto.partition(": ")[2])
-            marcas[passo.pedido] = peca("marca motivo", selo, motivo, de=passo.de)
-        elif passo.tipo == "problema":
-            marcas[passo.pedido] = peca("marca quebrou", selo, texto, de=passo.de)
-        elif passo.tipo in REPETICAO:
-            marcas["repeticao"] = peca("marca de-novo", REPETICAO[passo.tipo], de=passo.de)
-        elif passo.tipo == "log" and passo.nota:
-            linha = peca("valor", numero(passo.numero), selo, passo.texto)
-            self.linhas_do_log.append(peca("cartao gravado", linha))
-        elif passo.tipo in ("log", "rollback"):
-            qual = numero(passo.numero, na_recuperacao=True)
-            marcas["decisao"] = peca("marca", qual, selo, texto)
-        elif passo.tipo == "ack" and self.alguem_cai:
-            self.deram_ack.add(passo.de)
-        self.ultimo_numero = passo.numero or self.ultimo_numero
+class PalcoDeSetores(Palco):
+    """Um palco em que cada setor é um programa, com o banco dele embaixo."""
 
-    def _programa(self, raia: str, lugar: str) -> Peca:
-        marcas = list(self.marcas[raia].values())
-        if raia == self.fora_do_ar:
-            marcas = [peca("marca", "× fora do ar")]
-        if set(self.retrato.raias[raia].promessas) - set(self.marcas[raia]):  # e não a quebrou
-            marcas.append(peca("marca duvida", "em dúvida", de=raia))
-        classes = f"programa {'fora' if raia == self.fora_do_ar else ''}"
-        return peca(classes, peca("nome", raia.capitalize()), *marcas, de=raia, lugar=lugar)
+    PEDIDOS = 1
 
-    def _fila(self, setor: str, lugar: str) -> Peca:
-        eventos = len(self.retrato.raias[setor].fila)
-        envelopes = [peca("envelope", peca("so-para-ouvir", "com um evento"))] * eventos
-        ack = peca("ack", "ack ✓", de=setor) if setor in self.deram_ack and not eventos else ""
-        return peca("fila", "fila", *envelopes, ack, de=setor, lugar=lugar)
+    def lugar(self, quem: str, planta: Planta) -> Peca:
+        """Devolve o lugar de um programa, como uma peça sem desenho."""
+        return planta.setor(quem)
 
-    def _programas(self) -> Iterator[Peca]:
-        if isinstance(self.mensagens, Fios):
-            yield self._programa(COORDENADOR, "1 / 2 / auto / 4")
-        if self.tem_log:
-            conteudo = peca("conteudo", *self.linhas_do_log or [peca("rodape", "vazio")])
-            yield peca("banco log", peca("tampa", "log"), conteudo, lugar="1 / 4")
-        for coluna, setor in enumerate(self.setores, 1):
-            if isinstance(self.mensagens, Arcos):
-                yield self._fila(setor, f"7 / {coluna}")
-            yield self._programa(setor, f"8 / {coluna}")
+    def avisos(self) -> Iterator[Peca]:
+        """Marca quem vai cair e quem vai recusar."""
+        for passo in self.historia.passos("queda", "recusa"):
+            cai = passo.tipo == "queda"
+            aviso = (
+                selo("vermelho", "vai cair", "raio")
+                if cai
+                else selo("roxo", "vai recusar", "errado")
+            )
+            yield aviso.em(self.lugar(passo.de, MINIATURA).base.mais(y=6), camada=FRENTE)
 
-    def _palco(self) -> Peca:
-        """Um passo quase nunca muda os três grupos, e o que se repete não aumenta a página."""
-        grupos = self.mensagens.pecas(), self._programas(), self.bancos.pecas()
-        classes = f"palco {'varios' if self.clientes.varios else ''}"
-        return peca(classes, *(peca("grupo", *pecas) for pecas in grupos))
+    def programa(self, historia: Historia, quem: str, planta: Planta) -> Iterator[Peca]:
+        """Devolve a caixa de um programa e o selo que diz como ele está."""
+        lugar, icone = self.lugar(quem, planta), quem if planta == LARGO else ""
+        if historia.fora_do_ar(quem):
+            forma, tom, classes = "caido", "vermelho", "forte grande"
+        else:
+            forma, tom, classes = "cheio", "tinta", "forte grande branco"
+        rotulo = Rotulo(quem.capitalize(), classes, icone)
+        yield caixa(forma, tom, lugar.largura, lugar.altura, rotulo).em(lugar.centro)
+        if estado := _selo_de(historia, quem):
+            yield estado.em(lugar.base.mais(y=6), f"{quem}.selo", FRENTE)
+
+
+def _selo_de(historia: Historia, quem: str) -> Peca | None:
+    if historia.fora_do_ar(quem):
+        return selo("vermelho", "fora do ar", "raio")
+    if historia.agora.raias[quem].promessas:
+        return selo("ouro", "em dúvida")
+    if historia.ultimo(de=quem) == "releitura":
+        return selo("agua", "já tratei")
+    if historia.passos("recusa", de=quem):
+        return selo("roxo", "recusou", "errado")
+    if historia.passos("reinicio", de=quem):
+        return selo("cinza", "voltou")
+    return None
+
+
+# --- o que fica dentro de um banco ---
+
+
+def fio_ate_o_banco(setor: str, planta: Planta) -> Peca:
+    """Devolve a linha que liga um setor ao banco dele."""
+    return fio(f"M{planta.setor(setor).base}L{planta.banco(setor).topo.mais(y=10)}")
+
+
+def cartao(forma: str, tom: str, valor: str, nota: str, planta: Planta) -> Peca:
+    """Devolve algo que um banco guarda: um valor e, embaixo, uma palavra sobre ele."""
+    classes = "forte valor grande" if planta == LARGO else "forte valor"
+    return caixa(
+        forma, tom, planta.coluna - 14, 41, Rotulo(valor, classes), Rotulo(nota, "segunda")
+    )
+
+
+def cartao_gravado(mudanca: Mudanca, planta: Planta) -> Peca:
+    """Devolve o cartão de uma mudança que teve COMMIT."""
+    if mudanca.devolve:
+        return cartao("claro", "roxo", mudanca.texto, "novo COMMIT", planta)
+    return cartao("vazado", "tinta", mudanca.texto, "COMMIT", planta)
+
+
+def no_banco(peca: Peca, posicao: int, setor: str, nome: str, planta: Planta) -> Peca:
+    """Põe um cartão no banco de um setor. posicao: 0 ou 1, de cima para baixo."""
+    if posicao > 1:
+        raise ValueError(f"no banco de {setor.capitalize()} só cabem dois cartões")
+    topo = planta.banco(setor).topo.mais(y=27 + 51 * posicao)
+    return peca.em(topo.mais(y=peca.altura / 2), f"{setor}.{nome}")
+
+
+def rodape(texto: str, setor: str, planta: Planta) -> Peca:
+    """Devolve uma linha cinza no pé de um banco, como "há 98 livros"."""
+    peca = caixa("", "cinza", planta.coluna - 14, 20, Rotulo(texto))
+    return peca.em(planta.banco(setor).base.mais(y=-23), f"{setor}.rodape")
+
+
+def rodape_de_estoque(historia: Historia, planta: Planta) -> Peca:
+    """Devolve a linha que diz quantas unidades há na prateleira."""
+    return rodape(f"há {historia.em_unidades(historia.na_prateleira())}", "estoque", planta)

@@ -1,85 +1,120 @@
-"""O placar, embaixo do palco: o veredito, quem pagou, o que saiu e o que está travado."""
+"""O placar de um lado: o veredito, quem pagou e o que saiu. Ele só conta o que teve COMMIT."""
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
-from bancos import estado
 from comum.terminal import reais
-from comum.veredito import unidades
-from duas_fases.diagrama import COORDENADOR
-from pecas import Clientes, Peca, peca
-from simulacao.juiz import Desfecho
+from historia import Historia, estados
+from pecas import Peca, Ponto, Rotulo, caixa, icone
 from simulacao.narrador import Retrato
 
-TITULOS = {
-    "andamento": "Em andamento",
-    "vendido": "✓ Venda feita",
-    "sem-venda": "○ Sem venda",
-    "no-meio": "… Parou no meio",
-    "atrapalhou": "! As contas fecham, mas um pedido prejudicou o outro",
-    "errado": "✗ Deu errado",
+
+class Formato(NamedTuple):
+    """As medidas de um placar. O nome é a classe dele em estilo.css."""
+
+    nome: str
+    largura: int
+    altura: int
+
+
+COLUNA = Formato("placar", 212, 218)  # ao lado do palco largo
+TIRA = Formato("tira", 588, 44)  # embaixo do estreito
+
+
+class Veredito(NamedTuple):
+    """Como a compra está."""
+
+    texto: str
+    tom: str
+    icone: str = ""
+
+
+A_SEGUIR = Veredito("A seguir", "nevoa")
+EM_ANDAMENTO = Veredito("Em andamento", "nevoa")
+VENDA_FEITA = Veredito("Venda feita", "verde", "certo")
+SEM_VENDA = Veredito("Sem venda", "cinza")
+PROBLEMAS = {
+    "no-meio": Veredito("Parou no meio", "ouro", "pausa"),
+    "atrapalhou": Veredito("Faltou isolamento", "vermelho"),
+    "errado": Veredito("Deu errado", "vermelho", "errado"),
 }
 
 
-def placar(
-    agora: Retrato, desfecho: Desfecho | None, fim: Retrato, quem_caiu: str, clientes: Clientes
-) -> Peca:
-    """Devolve o placar de um instante. fim: como a história termina, depois que todos voltam."""
-    tipo: str = desfecho or "andamento"
-    if tipo == "bem":
-        tipo = "vendido" if agora.pacotes else "sem-venda"
-    titulo = TITULOS[tipo]
-    if tipo == "vendido" and clientes.varios:
-        titulo += f" a {' e a '.join(map(str.capitalize, agora.pagaram))}"
-    contas = [
-        peca("conta", peca("nota", f"{nome} "), peca("valor", valor))
-        for nome, valor in _contas(agora, clientes)
-    ]
-    futuro = _o_que_vai_acontecer(agora, fim, quem_caiu, clientes) if tipo == "no-meio" else ""
-    return peca(
-        f"placar {tipo}",
-        peca("veredito", titulo),
-        *contas,
-        futuro and peca("futuro", futuro),
-    )
+class Conta(NamedTuple):
+    """Uma linha do placar, como "Ana pagou", "R$ 100,00"."""
+
+    nome: str
+    valor: str
+    icone: str
 
 
-def _contas(agora: Retrato, clientes: Clientes) -> Iterator[tuple[str, str]]:
-    travados = [
-        {"estoque": f"{recurso}s", "pagamentos": "saldo"}.get(setor, "pedido")
-        for setor, raia in agora.raias.items()
-        for recursos in raia.travas.values()
-        for recurso in recursos
-    ]
-    if travados:
-        yield "travas", ", ".join(dict.fromkeys(travados))
-    for cliente, centavos in (agora.pagaram or dict.fromkeys(clientes.nomes.values(), 0)).items():
-        yield f"{cliente.capitalize()} pagou", reais(centavos)
-    baixas = [
-        f"−{unidades({'produto': nome, 'quantidade': n})}" for nome, n in agora.sairam.items()
-    ]
-    yield "estoque", ", ".join(baixas) or "intacto"
-    yield "pacotes", str(agora.pacotes)
+class Placar(NamedTuple):
+    """O placar depois de um passo."""
+
+    titulo: str
+    veredito: Veredito
+    contas: list[Conta]
+
+    def por_extenso(self) -> str:
+        """Devolve o que um leitor de tela diz."""
+        contas = "".join(f"; {conta.nome} {conta.valor}" for conta in self.contas)
+        return f"{self.titulo}: {self.veredito.texto}{contas}."
+
+    def desenhar(self, formato: Formato) -> Iterator[Peca]:
+        """Devolve as peças, uma embaixo da outra ou, na tira, uma ao lado da outra."""
+        texto, tom, sinal = self.veredito
+        veredito = caixa("selo", tom, 182, 30, Rotulo(texto, "forte contraste", sinal))
+        if formato == COLUNA:
+            yield Peca(Rotulo(self.titulo, "forte comeca").svg()).em(Ponto(15, 22))
+            yield veredito.em(Ponto(106, 56), "veredito")
+            lugares = [Ponto(44, y) for y in (102, 145, 188)]
+        else:
+            yield veredito.em(Ponto(103, 21), "veredito")
+            lugares = [Ponto(x, 21) for x in (212, 390, 510)]
+        for conta, lugar in zip(self.contas, lugares):
+            svg = Rotulo(conta.nome, "cinza comeca").svg(y=-9)
+            svg += Rotulo(conta.valor, "forte comeca").svg(y=9)
+            if formato == COLUNA:
+                svg += icone(conta.icone, Ponto(-18, 0), 20, "cinza")
+            yield Peca(svg).em(lugar)
 
 
-def _o_que_vai_acontecer(agora: Retrato, fim: Retrato, quem_caiu: str, clientes: Clientes) -> str:
-    mudancas = []
-    for id, nome in clientes.nomes.items():
-        a_pagar = fim.pagaram.get(nome.lower(), 0) - agora.pagaram.get(nome.lower(), 0)
-        paga = "paga de novo" if nome.lower() in agora.pagaram else "paga"
-        if a_pagar:
-            mudancas.append(f"{nome} {paga if a_pagar > 0 else 'recebe o estorno'}")
-        antes, depois = (estado(retrato.raias["pedidos"].guarda[id]) for retrato in (agora, fim))
-        if antes != depois:
-            mudancas.append(f"o pedido{f' de {nome}' if clientes.varios else ''} é {depois}")
-    if a_sair := sum(fim.sairam.values()) - sum(agora.sairam.values()):
-        mudancas.append("o estoque baixa" if a_sair > 0 else "a reserva é devolvida")
-    if fim.pacotes > agora.pacotes:
-        mudancas.append("o pacote sai")
-    if any(raia.travas for raia in agora.raias.values()):
-        mudancas.append("as travas são soltas")
-    *outras, ultima = mudancas
-    lista = f"{', '.join(outras)}, e {ultima}" if outras else ultima
-    em_duvida = {id for raia in agora.raias.values() for id in raia.promessas}
-    decidido = any(agora.raias[COORDENADOR].guarda[id] == "CONFIRMAR" for id in em_duvida)
-    quem = "o coordenador" if quem_caiu == COORDENADOR else quem_caiu.capitalize()
-    return f"{'Está decidido, e falta cumprir. ' if decidido else ''}Quando {quem} voltar, {lista}."
+def placar_de(titulo: str, inteira: Historia, passo: int) -> Placar:
+    """Devolve o placar de uma história depois deste passo."""
+    if passo == 0:
+        return Placar(titulo, A_SEGUIR, [])
+    return Placar(titulo, _veredito(inteira, passo), list(_contas(inteira.ate(passo))))
+
+
+def _veredito(inteira: Historia, passo: int) -> Veredito:
+    """Uma venda feita continua feita, mesmo que um evento repetido ainda ande pelas filas."""
+    registro, fim = inteira.registros[passo - 1], inteira.registros[-1]
+    if registro.desfecho in PROBLEMAS:
+        return PROBLEMAS[registro.desfecho]
+    ja_acabou = fim.desfecho == "bem" and _terminou_igual(registro.retrato, fim.retrato)
+    if registro.desfecho == "bem" or ja_acabou:
+        return VENDA_FEITA if registro.retrato.pacotes else SEM_VENDA
+    return EM_ANDAMENTO
+
+
+def _terminou_igual(agora: Retrato, fim: Retrato) -> bool:
+    em_aberto = any(raia.promessas or raia.provisorio for raia in agora.raias.values())
+    return not em_aberto and estados(agora) == estados(fim)
+
+
+def _contas(historia: Historia) -> Iterator[Conta]:
+    """Com dois clientes, a segunda cobrança toma o lugar do estoque, que a prateleira já mostra."""
+    clientes = sorted({pedido["cliente"] for pedido in historia.pedidos.values()})
+    for cliente in clientes:
+        pagos = [retrato.pagaram.get(cliente, 0) for retrato in historia.gravados("pagamentos")]
+        if pagos[-1]:
+            valor = reais(pagos[-1])
+        else:
+            valor = f"{reais(max(pagos))}, devolvidos" if any(pagos) else "nada"
+        yield Conta(f"{cliente.capitalize()} pagou", valor, "pagamentos")
+    if len(clientes) == 1:
+        sairam = sum(historia.gravados("estoque")[-1].sairam.values())
+        yield Conta(
+            "estoque", f"−{historia.em_unidades(sairam)}" if sairam else "intacto", "estoque"
+        )
+    yield Conta("pacotes", str(historia.gravados("envio")[-1].pacotes), "envio")

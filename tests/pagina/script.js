@@ -1,440 +1,202 @@
+// A página já vem inteira. Este script mostra uma <section> (uma parada) de cada vez, muda o --t dos
+// filmes dela e guarda as apostas. Ele não desenha nada.
 "use strict";
 
-/** Desfaz o `SemRepeticao` de gerar.py. O último valor é o que tem todos os outros. */
-function lerOsDados() {
-  const valores = [];
-  for (const valor of JSON.parse(document.getElementById("dados").textContent)) {
-    if (valor instanceof Object) {
-      Object.keys(valor).forEach((chave) => (valor[chave] = valores[valor[chave]]));
-    }
-    valores.push(valor);
+const todos = (seletor, dentro = document) => [...dentro.querySelectorAll(seletor)];
+const um = (seletor, dentro = document) => dentro.querySelector(seletor);
+const doCapitulo = (id) => todos("section").filter((parada) => parada.dataset.capitulo === id);
+
+const SENTIDOS = new Map([
+  ["ArrowRight", 1], ["ArrowDown", 1], ["PageDown", 1], [" ", 1],
+  ["ArrowLeft", -1], ["ArrowUp", -1], ["PageUp", -1],
+]);
+const MS_POR_PASSO = 800;
+const SEM_MOVIMENTO = matchMedia("(prefers-reduced-motion: reduce)");
+
+let atual = um("section");
+let quadro = 0;
+let relogio = null; // enquanto o filme toca, o setTimeout do próximo quadro
+
+// --- os quadros de uma parada: no 0, ela ainda não começou; o último é o que a legenda diz ---
+
+const frases = () => todos(".legenda > p", atual); // uma para cada quadro
+const ultimoQuadro = () => Math.max(0, frases().length - 1);
+
+// Enquanto o filme toca, fica a legenda. Num quadro parado, ela dá lugar à frase daquele passo.
+function irAoQuadro(numero, tocando = false) {
+  const ultimo = ultimoQuadro();
+  quadro = Math.min(numero, ultimo);
+  const noMeio = atual.classList.toggle("no-meio", quadro < ultimo);
+  clearTimeout(relogio);
+  relogio = tocando && noMeio ? setTimeout(irAoQuadro, MS_POR_PASSO, quadro + 1, true) : null;
+
+  for (const lado of todos(".lado", atual)) {
+    const passos = lado.dataset.passos.split(" ");
+    lado.style.setProperty("--t", passos[quadro] ?? passos.at(-1));
   }
-  return valores.at(-1);
+  frases().forEach((frase, n) => (frase.hidden = n !== (tocando ? ultimo : quadro)));
+  um("#devagar").hidden = ultimo === 0;
+  um("#quadro").textContent = noMeio ? `passo ${quadro}/${ultimo}` : "um passo";
+  um("#recuar").disabled = !vizinha(-1);
+  um("#avancar").disabled = !vizinha(1) && !noMeio;
+  falar();
 }
 
-const dados = lerOsDados();
-const porId = (id) => document.getElementById(id);
+function tocar(desde) {
+  irAoQuadro(SEM_MOVIMENTO.matches ? Infinity : desde, true);
+}
 
-const INICIO = { id: "inicio", aba: "Início" };
-const RESUMO = { id: "resumo", aba: "Resumo" };
-const EXPLORE = { id: "explore", aba: "Explore" };
-const ROTEIRO = [INICIO, ...dados.capitulos, RESUMO, EXPLORE];
-const AMBOS = [0, 1];
-const DURACAO = { mensagem: 280, outroPasso: 90 }; // milissegundos
+// Um leitor de tela ouve o que mudou, uma vez só.
+function falar() {
+  const partes = todos(".chapeu output, .legenda > p:not([hidden])", atual);
+  const texto = (partes.length ? partes : [atual]).map((parte) => parte.innerText).join(" ");
+  if (um("#voz").textContent !== texto) um("#voz").textContent = texto;
+}
 
-// Onde o leitor está.
-let capitulo = INICIO;
-let cenario = dados.cenarios[0]; // este e o seguinte, só no Explore
-let falha = cenario.falhas[0];
-let quadro = 0; // a posição na lista que `quadros` devolve
-let comRaias = false;
-let comCodigo = false;
-let tocando = null; // enquanto uma tecla toca os passos, identifica essa tecla
-const apostas = new Map(); // {capítulo: a posição da opção escolhida}
+// --- as paradas ---
 
-// --- os quadros de um capítulo ---
+const vizinha = (sentido) => todos("section")[todos("section").indexOf(atual) + sentido];
 
-/** Devolve o que está na tela depois de cada passo: quantos cada lado deu, e que lados aparecem. */
-function quadros() {
-  const { paradas = [], resposta, passosDaResposta } = capitulo === EXPLORE ? falha : capitulo;
-  const lista = [{ passos: [0, 0], lados: AMBOS, parada: true }];
-  for (const { passos: meta, lados = AMBOS, legenda } of paradas) {
-    let passos = lista.at(-1).passos;
-    while (passos.some((quantos, lado) => quantos < meta[lado])) {
-      passos = passos.map((quantos, lado) => Math.min(quantos + 1, meta[lado]));
-      lista.push({ passos, lados });
-    }
-    Object.assign(lista.at(-1), { parada: true, legenda });
+function mostrar(parada, numeroDoQuadro = Infinity) {
+  irAoQuadro(Infinity); // a parada que sai de cena fica pronta para o papel
+  atual.classList.remove("atual");
+  atual = parada;
+  atual.classList.add("atual");
+  abrirAsDobras(false);
+  irAoQuadro(numeroDoQuadro);
+
+  const { capitulo } = atual.dataset;
+  const irmas = doCapitulo(capitulo);
+  const lidas = irmas.indexOf(atual) + 1;
+  for (const aba of todos("nav a")) {
+    aba.ariaCurrent = aba.hash === `#capitulo=${capitulo}` ? "step" : null;
+    aba.style.setProperty("--lido", lidas / irmas.length);
   }
-  if (resposta) {
-    lista.push({ passos: passosDaResposta, lados: AMBOS, parada: true, resposta });
+  um("#progresso").textContent = irmas.length > 1 ? `${lidas} de ${irmas.length}` : "";
+  scrollTo(0, 0);
+}
+
+function apresentar(parada) {
+  mostrar(parada, 0);
+  tocar(0);
+}
+
+// Durante o movimento, Avançar pula para o fim dele. Num quadro parado, retoma.
+function andar(sentido) {
+  if (sentido > 0 && relogio) irAoQuadro(Infinity);
+  else if (sentido > 0 && quadro < ultimoQuadro()) tocar(quadro + 1);
+  else if (sentido > 0 && vizinha(1)) apresentar(vizinha(1));
+  else if (sentido < 0 && vizinha(-1)) mostrar(vizinha(-1));
+  gravarOEndereco();
+}
+
+function darUmPasso(sentido) {
+  const proximo = quadro + sentido;
+  if (proximo >= 0 && proximo <= ultimoQuadro()) irAoQuadro(proximo);
+  else if (vizinha(sentido)) mostrar(vizinha(sentido), sentido > 0 ? 1 : Infinity);
+  gravarOEndereco();
+}
+
+function escolherOCaso(id) {
+  const modelo = document.getElementById(`caso-${id}`) ?? um("template");
+  um("#caso").value = modelo.id.replace("caso-", "");
+  um("#escolhido").replaceChildren(modelo.content.cloneNode(true));
+}
+
+function abrirAsDobras(abertas) {
+  for (const dobra of todos("details")) dobra.open = abertas;
+}
+
+// Diz se havia uma dobra aberta que ainda tinha para onde rolar.
+function rolarADobra(sentido) {
+  const dobra = um("details[open] .dobra", atual);
+  if (!dobra) return false;
+  const antes = dobra.scrollTop;
+  dobra.scrollBy(0, (sentido * dobra.clientHeight) / 2);
+  return dobra.scrollTop !== antes;
+}
+
+// --- as apostas e o endereço ---
+
+function conferirAsApostas() {
+  const apostas = todos("input:checked");
+  for (const { name, value } of apostas) {
+    const aviso = um("output", doCapitulo(name).at(-1));
+    aviso.textContent = value === "certa" ? "Você acertou" : "Não foi dessa vez";
+    aviso.className = value === "certa" ? "verde" : "cinza";
   }
-  return lista;
+  const acertos = apostas.filter((aposta) => aposta.value === "certa").length;
+  um("#acertos").textContent = apostas.length ? ` · você acertou ${acertos} de ${apostas.length}` : "";
 }
 
-function osDoisLados() {
-  return (capitulo === EXPLORE ? falha : capitulo).lados;
-}
-
-/** Devolve a cena de um lado depois de tantos passos. É a `Cena` de palco.py. */
-function cenaDe(lado, passos) {
-  const [palco, placar, raias, fala, viagem, codigo] = lado.cenas.at(passos);
-  return { palco, placar, raias, fala, viagem, codigo };
-}
-
-/** Devolve as cenas novas de um quadro, cada uma com a posição do seu lado. */
-function cenasNovas(lista, n) {
-  const andaram = AMBOS.filter((lado) => lista[n].passos[lado] > lista[n - 1]?.passos[lado]);
-  return andaram.map((lado) => ({ lado, ...cenaDe(osDoisLados()[lado], lista[n].passos[lado]) }));
-}
-
-// --- o desenho de um lado ---
-
-/** Cria um elemento. Um filho que é um texto entra como texto, e um que é falso fica de fora. */
-function criar(tag, classes, ...filhos) {
-  const elemento = document.createElement(tag);
-  elemento.className = classes || "";
-  elemento.append(...filhos.filter(Boolean));
-  return elemento;
-}
-
-/** Desenha uma `Peca` de pecas.py, ou devolve o texto que está no lugar dela. */
-function desenhar(peca) {
-  if (typeof peca === "string") {
-    return peca;
-  }
-  const [[classes, raia, lugar], ...filhos] = peca;
-  const elemento = criar("div", classes, ...filhos.map(desenhar));
-  elemento.dataset.raia = raia;
-  elemento.style.gridArea = lugar;
-  return elemento;
-}
-
-/** Devolve as peças que têm este nome, como "trava" ou "estoque.trava". */
-function acharPecas(onde, nome) {
-  const [classe, raia] = nome.split(".").reverse();
-  return [...onde.querySelectorAll(raia ? `.${classe}[data-raia=${raia}]` : `.${classe}`)];
-}
-
-/** A última cena entra junto, invisível, para guardar o espaço. Assim, nada pula de lugar. */
-function desenharPalco(lado, passos) {
-  const palco = desenhar(cenaDe(lado, passos).palco);
-  palco.append(desenhar(lado.cabecalho));
-  if (!quadros()[quadro].resposta) {
-    palco.append(criar("div", "grupo reserva", ...desenhar(cenaDe(lado, -1).palco).children));
-  }
-  return palco;
-}
-
-function desenharRaias(cenas) {
-  const caixa = criar("pre", "raias", ...cenas.map(({ raias }) => criar("div", "", raias)));
-  caixa.tabIndex = 0; // para rolar com o teclado
-  caixa.role = "img";
-  caixa.ariaLabel = "Os passos, desenhados em raias. A lista deles vem a seguir.";
-  return caixa;
-}
-
-function desenharCodigo(lado, trecho) {
-  const linhas = (trecho?.linhas ?? []).map(([numero, texto]) =>
-    criar("p", numero === trecho.atual && "atual", `${String(numero).padStart(3)}  ${texto}`),
-  );
-  const onde = criar("p", "onde", trecho?.onde ?? "Este passo não vem de uma linha da loja.");
-  const comandos = lado.comandos.map((comando) => criar("p", "comando", comando));
-  return criar("div", "codigo", onde, ...linhas, ...comandos);
-}
-
-/** Desenha um lado depois de tantos passos. O que descansa fica só com o placar. */
-function desenharLado(lado, passos, descansa) {
-  const cenas = lado.cenas.slice(0, passos + 1).map((_, n) => cenaDe(lado, n));
-  const { placar, codigo } = cenas.at(-1);
-  const titulo = criar("h2", "", lado.titulo);
-  if (descansa) {
-    const resumo = passos ? desenhar(placar) : criar("p", "nota", "a seguir");
-    return criar("section", "lado descansa", titulo, resumo);
-  }
-  const comTravas = cenas.some(({ raias }) => raias.includes("█"));
-  titulo.className = comRaias ? "" : "so-para-ouvir"; // o palco já tem o título
-  return criar(
-    "section",
-    "lado",
-    titulo,
-    comRaias && comTravas && criar("p", "nota", "█ é uma trava, que continua lá sob uma seta."),
-    comRaias ? desenharRaias(cenas) : desenharPalco(lado, passos),
-    criar("ol", "so-para-ouvir", ...cenas.slice(1).map(({ fala }) => criar("li", "", fala))),
-    desenhar(placar),
-    comCodigo && desenharCodigo(lado, codigo),
-  );
-}
-
-function desenharLados(passos, aparecem) {
-  const lados = osDoisLados().map((lado, n) => desenharLado(lado, passos[n], !aparecem.includes(n)));
-  porId("lados").replaceChildren(...lados);
-  porId("lados").className = aparecem.length === 2 ? "os-dois" : "um-so";
-  document.querySelectorAll(".raias").forEach((caixa) => (caixa.scrollTop = caixa.scrollHeight));
-}
-
-// --- o movimento ---
-
-/** Faz uma mensagem sair de uma peça, andar pelo fio ou pelo arco e entrar em outra. */
-function viajar(lado, [texto, ...nomes]) {
-  const [de, fio, para] = nomes.map((nome) => acharPecas(lado, nome)[0].getBoundingClientRect());
-  const origem = lado.getBoundingClientRect();
-  const ponto = (peca, y = peca.y + peca.height / 2) => {
-    const x = Math.max(fio.left, Math.min(peca.x + peca.width / 2, fio.right));
-    return { left: `${x - origem.x}px`, top: `${y - origem.y}px` };
-  };
-  const caminho = [ponto(de), ponto(de, fio.top), ponto(para, fio.top), ponto(para)];
-  const viajante = lado.appendChild(criar("div", "mensagem viajante", texto));
-  viajante.animate(caminho, { duration: DURACAO.mensagem, fill: "forwards" });
-}
-
-/** Mostra, um a um, os quadros desde `de` até o atual. Qualquer `mostrar` interrompe. */
-async function tocar(de) {
-  const lista = quadros();
-  const esta = (tocando = Symbol());
-  for (let n = de; n < quadro && tocando === esta; n++) {
-    desenharLados(lista[n].passos, lista[quadro].lados);
-    const mensagens = cenasNovas(lista, n + 1).filter(({ viagem }) => viagem && !comRaias);
-    mensagens.forEach(({ lado, viagem }) => viajar(porId("lados").children[lado], viagem));
-    const duracao = mensagens.length ? DURACAO.mensagem : DURACAO.outroPasso;
-    await new Promise((seguir) => setTimeout(seguir, duracao));
-  }
-  if (tocando === esta) {
-    pararNoQuadro();
-  }
-}
-
-/** Desenha o quadro atual e acende as peças de que a legenda fala. */
-function pararNoQuadro() {
-  tocando = null;
-  const { passos, lados } = quadros()[quadro];
-  desenharLados(passos, lados);
-  for (const trecho of porId("legenda").querySelectorAll("mark")) {
-    for (const lado of document.querySelectorAll(".lado:not(.descansa)")) {
-      acharPecas(lado, trecho.dataset.peca).forEach((peca) => peca.classList.add("acesa"));
-    }
-  }
-  document.querySelector(".codigo .atual")?.scrollIntoView({ block: "nearest" });
-}
-
-// --- as telas ---
-
-function mostrarIntroducao() {
-  const tela = porId("introducao");
-  tela.querySelector("h1").textContent = capitulo.titulo;
-  tela.querySelector(".prosa").innerHTML = capitulo.introducao;
-  tela.querySelector("legend").textContent = `Aposte: ${capitulo.pergunta}`;
-  const botoes = capitulo.opcoes.map((opcao, posicao) => {
-    const botao = criar("button", "", `${posicao + 1}. ${opcao}`);
-    botao.setAttribute("aria-pressed", apostas.get(capitulo) === posicao);
-    botao.onclick = () => apostar(posicao);
-    return botao;
-  });
-  tela.querySelector(".opcoes").replaceChildren(...botoes);
-  return tela.textContent;
-}
-
-function mostrarResposta(legenda) {
-  const aposta = apostas.get(capitulo);
-  let comeco = "Resposta:";
-  if (aposta === capitulo.certa) {
-    comeco = "✓ Você acertou:";
-  } else if (aposta !== undefined) {
-    comeco = `✗ Você apostou em “${capitulo.opcoes[aposta]}”. Resposta:`;
-  }
-  legenda.innerHTML = ` ${capitulo.resposta}`;
-  legenda.prepend(criar("b", "resposta", `${comeco} ${capitulo.opcoes[capitulo.certa]}.`));
-  porId("saiba-mais").querySelector(".prosa").innerHTML = capitulo.saibaMais;
-}
-
-function mostrarAcertos() {
-  const acertos = [...apostas].filter(([{ certa }, aposta]) => aposta === certa).length;
-  porId("acertos").textContent = `Apostas que você acertou: ${acertos} de ${apostas.size}.`;
-  porId("acertos").hidden = !apostas.size;
-}
-
-/** Escreve a legenda, desenha os dois lados e devolve o que um leitor de tela deve dizer. */
-function mostrarHistoria(lista) {
-  const { legenda, resposta } = lista[quadro];
-  const novas = cenasNovas(lista, quadro);
-  const nomeDo = (lado) => osDoisLados()[lado].titulo.split(/[:,]/)[0];
-  const falas = novas.map(({ lado, fala }) => `(${nomeDo(lado)}) ${fala}`).join(" ");
-  const caixa = porId("legenda");
-  if (resposta) {
-    mostrarResposta(caixa);
-  } else if (legenda) {
-    caixa.innerHTML = legenda;
-  } else {
-    caixa.textContent = falas || caixa.dataset.explore;
-  }
-  pararNoQuadro();
-  const vereditos = document.querySelectorAll(".lado:not(.descansa) .placar:not(.andamento)");
-  const placares = [...vereditos].map((placar) => placar.innerText);
-  return [legenda ? falas : "", caixa.textContent, ...placares].join(" ");
-}
-
-function mostrarCabecalho() {
-  porId("do-capitulo").hidden = capitulo === EXPLORE;
-  porId("do-capitulo").querySelector("h1").textContent = capitulo.titulo ?? "";
-  porId("do-capitulo").querySelector("p").textContent = capitulo.pergunta ?? "";
-  porId("da-escolha").hidden = capitulo !== EXPLORE;
-  porId("falha").replaceChildren(...cenario.falhas.map(({ texto, id }) => new Option(texto, id)));
-  porId("cenario").value = cenario.id;
-  porId("falha").value = falha.id;
-}
-
-function mostrarControles(lista, emHistoria) {
-  const noFim = quadro === lista.length - 1;
-  const paradas = lista.filter((outro) => outro.parada).length - 1;
-  const vistas = lista.slice(1, quadro + 1).filter((outro) => outro.parada).length;
-  porId("progresso").textContent = emHistoria ? `${vistas} de ${paradas}` : "";
-  porId("avancar").textContent = noFim && emHistoria ? "Próximo →" : "Avançar →";
-  porId("avancar").setAttribute("aria-disabled", noFim && capitulo === EXPLORE);
-  porId("recuar").setAttribute("aria-disabled", capitulo === INICIO);
-  porId("ver-raias").setAttribute("aria-pressed", comRaias);
-  porId("ver-codigo").setAttribute("aria-pressed", comCodigo);
-  const naResposta = Boolean(lista[quadro].resposta);
-  porId("um-passo").hidden = porId("um-passo-atras").hidden = !emHistoria || naResposta;
-  porId("ver-raias").hidden = porId("ver-codigo").hidden = !emHistoria;
-  porId("saiba-mais").hidden = !naResposta;
-  porId("saiba-mais").open = false;
-  ROTEIRO.forEach((outro, n) => {
-    porId("abas").children[n].ariaCurrent = outro === capitulo ? "step" : null;
-  });
-}
-
-function mostrar() {
-  const lista = quadros();
-  quadro = Math.max(0, Math.min(quadro, lista.length - 1));
-  const emHistoria = capitulo === EXPLORE || quadro > 0;
-  const deTexto = capitulo.introducao ? "introducao" : capitulo.id;
-  const tela = porId(emHistoria ? "historia" : deTexto);
-  for (const outra of porId("principal").children) {
-    outra.hidden = outra !== tela;
-  }
-  mostrarCabecalho();
-  mostrarControles(lista, emHistoria);
-  mostrarAcertos();
-  tocando = null;
-  if (capitulo !== EXPLORE || quadro === 0) {
-    scrollTo(0, 0); // no Explore, uma janela pequena fica no lado que o leitor está olhando
-  }
-  if (emHistoria) {
-    porId("voz").textContent = mostrarHistoria(lista);
-  } else {
-    porId("voz").textContent = capitulo.introducao ? mostrarIntroducao() : tela.textContent;
-  }
-}
-
-// --- o endereço da página, que guarda onde o leitor está ---
-
-/** Vai a um quadro. Só uma troca de capítulo entra no histórico, para o Voltar do navegador. */
-function ir(novoCapitulo, novoQuadro) {
-  const guardar = novoCapitulo === capitulo ? "replaceState" : "pushState";
-  capitulo = novoCapitulo;
-  quadro = novoQuadro;
-  mostrar();
-  const escolha = capitulo === EXPLORE ? `&cenario=${cenario.id}&falha=${falha.id}` : "";
-  const numeros = dados.capitulos.map((outro) => (apostas.get(outro) ?? -1) + 1); // 0: sem aposta
-  const feitas = apostas.size ? `&apostas=${numeros.join("")}` : "";
+// Só uma mudança de capítulo entra no histórico. As apostas são um algarismo para cada capítulo.
+function gravarOEndereco() {
+  const { capitulo } = atual.dataset;
+  const endereco = new URLSearchParams({ capitulo, passo: doCapitulo(capitulo).indexOf(atual) });
+  const marcada = (aposta) => todos("input", aposta).findIndex((opcao) => opcao.checked) + 1;
+  if (capitulo === "explore") endereco.set("caso", um("#caso").value);
+  if (!relogio && quadro < ultimoQuadro()) endereco.set("quadro", quadro);
+  if (um("input:checked")) endereco.set("apostas", todos("fieldset").map(marcada).join(""));
+  const outroCapitulo = history.state && history.state !== capitulo;
   try {
-    history[guardar](null, "", `#capitulo=${capitulo.id}${escolha}${feitas}&passo=${quadro}`);
+    history[outroCapitulo ? "pushState" : "replaceState"](capitulo, "", `#${endereco}`);
   } catch {
-    // Dentro de outro site, o navegador pode proibir a troca do endereço. A página segue sem ela.
+    // Num <iframe srcdoc>, a página não tem um endereço seu, e funciona sem ele.
   }
 }
 
-/** Devolve o item da lista que tem este id ou, se nenhum tem, o primeiro. */
-function achar(lista, id) {
-  return lista.find((item) => item.id === id) ?? lista[0];
-}
-
-function abrirOEndereco() {
-  const campos = new URLSearchParams(location.hash.slice(1));
-  capitulo = achar(ROTEIRO, campos.get("capitulo"));
-  if (capitulo === EXPLORE) {
-    cenario = achar(dados.cenarios, campos.get("cenario"));
-    falha = achar(cenario.falhas, campos.get("falha"));
-  }
-  dados.capitulos.forEach((outro, n) => {
-    const aposta = campos.get("apostas")?.[n] - 1;
-    if (outro.opcoes[aposta] && !apostas.has(outro)) {
-      apostas.set(outro, aposta);
-    }
+function abrir(fragmento) {
+  const endereco = new URLSearchParams(fragmento.slice(1));
+  const numero = (nome, padrao) => (/^\d+$/.test(endereco.get(nome)) ? +endereco.get(nome) : padrao);
+  todos("fieldset").forEach((aposta, n) => {
+    const opcao = todos("input", aposta)[endereco.get("apostas")?.[n] - 1];
+    if (opcao && !um(":checked", aposta)) opcao.checked = true; // Voltar não desfaz uma aposta
   });
-  ir(capitulo, parseInt(campos.get("passo")) || 0);
+  conferirAsApostas();
+  escolherOCaso(endereco.get("caso") ?? um("#caso").value);
+  const irmas = doCapitulo(endereco.get("capitulo"));
+  mostrar(irmas[numero("passo", 0)] ?? irmas.at(-1) ?? um("section"), numero("quadro", Infinity));
+  gravarOEndereco();
 }
 
-// --- o que o leitor faz ---
+// --- o teclado e os botões ---
 
-/** Anda para a frente (1) ou para trás (-1), até a próxima parada ou só um passo. */
-function andar(sentido, umPassoSo = false) {
-  if (tocando && sentido > 0) {
-    return pararNoQuadro(); // a segunda tecla pula o movimento
+// Um passador de slides manda setas ou PageDown, esteja o foco onde estiver. O espaço abre a lista.
+addEventListener("keydown", (evento) => {
+  const { key, target, shiftKey } = evento;
+  if (evento.altKey || evento.ctrlKey || evento.metaKey) return;
+  if (key === " " && target.matches("button, summary, select, input:not(:checked)")) return;
+  if (key === "Escape") abrirAsDobras(false);
+  if (/^[1-9]$/.test(key)) todos("input", atual)[key - 1]?.click();
+  const sentido = SENTIDOS.get(key);
+  if (!sentido) return;
+  evento.preventDefault();
+  if (!["ArrowLeft", "ArrowRight"].includes(key) && rolarADobra(sentido)) return;
+  (shiftKey ? darUmPasso : andar)(sentido);
+});
+addEventListener("change", ({ target }) => {
+  if (target.id === "caso") {
+    escolherOCaso(target.value);
+    apresentar(doCapitulo("explore")[0]);
   }
-  const lista = quadros();
-  const origem = quadro;
-  let destino = quadro + sentido;
-  while (lista[destino] && !lista[destino].parada && !umPassoSo) {
-    destino += sentido;
-  }
-  const vizinho = ROTEIRO[ROTEIRO.indexOf(capitulo) + sentido];
-  if (lista[destino]) {
-    ir(capitulo, destino);
-    const semMovimento = matchMedia("(prefers-reduced-motion: reduce)").matches;
-    if (sentido > 0 && !lista[destino].resposta && !semMovimento) {
-      tocar(origem);
-    }
-  } else if (vizinho) {
-    ir(vizinho, sentido > 0 ? 0 : Infinity);
-  }
-}
-
-function apostar(posicao) {
-  apostas.set(capitulo, posicao);
-  porId("principal").focus({ preventScroll: true }); // o botão da aposta vai sumir
-  andar(1);
-}
-
-function escolher() {
-  cenario = achar(dados.cenarios, porId("cenario").value);
-  falha = achar(cenario.falhas, porId("falha").value);
-  ir(EXPLORE, 0);
-}
-
-function aoTeclar(evento) {
-  const { key, shiftKey, target } = evento;
-  const apertaUmBotao = key === " " && target.matches("button, summary");
-  const rolaAsRaias = key.startsWith("Arrow") && target.matches(".raias:focus-visible");
-  if (evento.altKey || evento.ctrlKey || evento.metaKey || apertaUmBotao || rolaAsRaias) {
-    return;
-  }
-  const espaco = shiftKey ? -1 : 1;
-  const sentido = { ArrowRight: 1, PageDown: 1, ArrowLeft: -1, PageUp: -1, " ": espaco }[key];
-  if (sentido) {
-    evento.preventDefault(); // numa lista, estas teclas mudariam a escolha
-    andar(sentido, shiftKey && key !== " ");
-  } else if (quadro === 0 && capitulo.opcoes?.[key - 1]) {
-    apostar(key - 1);
-  }
-}
-
-/** Depois de um clique do mouse, o espaço avança a página, em vez de apertar o botão de novo. */
-function aoClicar(evento) {
-  if (evento.detail > 0 && evento.target.closest("button, summary")) {
-    porId("principal").focus({ preventScroll: true });
-  }
-}
-
-function criarAba(destino, posicao) {
-  const partes = destino.opcoes
-    ? [`${posicao} `, criar("span", "nome", destino.aba)]
-    : [destino.aba];
-  const aba = criar("button", "", ...partes);
-  aba.setAttribute("aria-label", aba.textContent);
-  aba.onclick = () => ir(destino, 0);
-  return aba;
-}
-
-porId("sem-script").remove();
-porId("controles").hidden = false;
-porId("abas").append(...ROTEIRO.map(criarAba));
-porId("cenario").append(...dados.cenarios.map(({ texto, id }) => new Option(texto, id)));
-porId("cenario").onchange = escolher;
-porId("falha").onchange = escolher;
-porId("recuar").onclick = () => andar(-1);
-porId("avancar").onclick = () => andar(1);
-porId("um-passo-atras").onclick = () => andar(-1, true);
-porId("um-passo").onclick = () => andar(1, true);
-porId("ver-raias").onclick = () => {
-  comRaias = !comRaias;
-  mostrar();
+  conferirAsApostas();
+  gravarOEndereco();
+});
+um("nav").onclick = (evento) => {
+  evento.preventDefault();
+  const aba = evento.target.closest("a");
+  if (aba) abrir(aba.hash);
 };
-porId("ver-codigo").onclick = () => {
-  comCodigo = !comCodigo;
-  mostrar();
-};
-addEventListener("keydown", aoTeclar);
-addEventListener("click", aoClicar);
-addEventListener("hashchange", abrirOEndereco);
-abrirOEndereco();
+um("#recuar").onclick = () => andar(-1);
+um("#avancar").onclick = () => andar(1);
+um("#passo-atras").onclick = () => darUmPasso(-1);
+um("#passo-adiante").onclick = () => darUmPasso(1);
+addEventListener("popstate", () => abrir(location.hash));
+addEventListener("beforeprint", () => {
+  irAoQuadro(Infinity);
+  abrirAsDobras(true);
+});
+addEventListener("afterprint", () => abrirAsDobras(false));
+
+document.documentElement.classList.add("slides");
+abrir(location.hash);

@@ -6,7 +6,7 @@ A busca não precisa de nada disto. Só a história que vai ser contada é repet
 import inspect
 import traceback
 from collections.abc import Iterator
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from comum import banco
 from comum.pasta import RAIZ
@@ -36,7 +36,7 @@ class Raia(NamedTuple):
     travas: dict[str, list[str]]  # {id: o que ele trava}
     promessas: list[str]  # os ids dos pedidos
     fila: list[str]  # os ids dos eventos sem ack
-    anotadas: list[str]  # os ids das respostas
+    tabelas: dict[str, list[dict[str, Any]]]  # {nome: as linhas, cada uma {coluna: valor}}
     provisorio: bool  # se o banco dela está no meio de uma transação
 
 
@@ -47,6 +47,7 @@ class Retrato(NamedTuple):
     sairam: dict[str, int]  # {produto: quantas unidades saíram da prateleira}
     pagaram: dict[str, int]  # {cliente: quantos centavos saíram do saldo}
     pacotes: int
+    decididos: list[str]  # os ids dos pedidos que o log decide
 
 
 class Registro(NamedTuple):
@@ -161,8 +162,10 @@ def retratar(loja: LojaSimulada) -> Retrato:
     for nome in loja.raias:
         promessas = [id for id, prometeram in duvidas.items() if nome in prometeram]
         provisorio = nome in bancos and bancos[nome].in_transaction
-        fila, anotadas = loja.na_fila(nome), loja.anotadas(nome)
-        raias[nome] = Raia({}, loja.travas(nome), promessas, fila, anotadas, provisorio)
+        tabelas = dict(_tabelas(bancos[nome])) if nome in bancos else {}
+        raias[nome] = Raia(
+            {}, loja.travas(nome), promessas, loja.na_fila(nome), tabelas, provisorio
+        )
     for id in loja.pedidos:
         guardado = partes_de(bancos, id) | {"pedidos": situacao(bancos, id)}
         guardado[COORDENADOR] = "CONFIRMAR" if loja.no_log(id) else "nada"
@@ -176,7 +179,15 @@ def retratar(loja: LojaSimulada) -> Retrato:
         dict(bancos["estoque"].execute(sairam)),
         dict(bancos["pagamentos"].execute(pagaram)),
         bancos["envio"].execute(pacotes).fetchone()[0],
+        list(filter(loja.no_log, loja.pedidos)),
     )
+
+
+def _tabelas(banco: banco.Banco) -> Iterator[tuple[str, list[dict[str, Any]]]]:
+    for (nome,) in banco.execute("SELECT name FROM sqlite_master WHERE type = 'table'").fetchall():
+        linhas = banco.execute(f'SELECT * FROM "{nome}"')
+        colunas = [coluna for coluna, *_ in linhas.description]
+        yield nome, [dict(zip(colunas, linha)) for linha in linhas]
 
 
 def _marcar_avisos_sem_efeito(registros: list[Registro]) -> Iterator[Registro]:
