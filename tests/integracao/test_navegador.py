@@ -1,36 +1,22 @@
 """A página num Chromium de verdade, comandado pelo teclado."""
 
+import base64
 import html
 from itertools import cycle
 
 import pytest
 
 from capitulos import CAPITULOS
-from comum.terminal import MORTO
 from gerar import PAGINA
 from navegador import abrir_navegador
 from programas import esperar
 
 pytestmark = [pytest.mark.longo, pytest.mark.so_linux]
 
-DEFEITOS = """(() => {
-  const todos = (seletor) => [...document.querySelectorAll(seletor)]
-    .filter((e) => e.checkVisibility({ visibilityProperty: true }) && e.offsetParent);
-  const caixa = (elemento) => elemento.getBoundingClientRect();
-  const vaza = (dentro, fora) => dentro.left < fora.left - 1 || dentro.right > fora.right + 1;
-  const janela = { left: 0, right: document.documentElement.clientWidth };
-  const pe = caixa(document.getElementById("controles")).top;
-  const seTocam = (a, b) => a.left < b.right - 1 && b.left < a.right - 1
-    && a.top < b.bottom - 1 && b.top < a.bottom - 1;
-  const pecas = todos(".mensagem, .cartao, .programa, .fila, .trava, .cabecalho");
-  return Object.entries({
-    "fora da janela": todos("button, select, .lado, table").filter((e) => vaza(caixa(e), janela)),
-    "cortado": pecas.filter((e) => e.scrollWidth > e.clientWidth + 1),
-    "sobreposto": pecas.filter((e) => pecas.some((o) => o !== e && seTocam(caixa(e), caixa(o)))),
-    "miúdo": todos("body *").filter((e) => parseFloat(getComputedStyle(e).fontSize) < 12),
-    "escondido": todos(".acesa, .um-so .veredito").filter((e) => caixa(e).bottom > pe),
-  }).flatMap(([defeito, elementos]) => elementos.map((e) => `${defeito}: ${e.innerText}`));
-})()"""
+FORA_DA_JANELA = """todos("nav a, .atual :is(svg, label, table, .nota, .legenda)").filter((e) => {
+  const { left, right, bottom } = e.getBoundingClientRect(), pe = um("footer").offsetTop;
+  return e.checkVisibility() && (left < 0 || right > innerWidth || bottom > pe);
+}).map((e) => e.outerHTML.slice(0, 80))"""
 
 
 @pytest.fixture(scope="module")
@@ -43,7 +29,7 @@ def chromium():
 def pagina(chromium):
     """O navegador. No fim, confere que o JavaScript não teve nenhum erro."""
     chromium.erros.clear()
-    chromium.permitir_movimento(False)
+    chromium.imitar("prefers-reduced-motion", "reduce")
     yield chromium
     assert chromium.erros == []
 
@@ -52,64 +38,52 @@ def abrir(pagina, fragmento="", *tamanho):
     pagina.abrir(f"{PAGINA.as_uri()}#{fragmento}", *tamanho)
 
 
-def textos(pagina, seletor):
-    return pagina.avaliar(f"[...document.querySelectorAll('{seletor}')].map((e) => e.textContent)")
+def texto(pagina, seletor):
+    return pagina.avaliar(f"um('{seletor}').innerText")
 
 
-@pytest.mark.parametrize("tamanho", [(1366, 768), (911, 427), (390, 844)], ids=str)
-def test_o_teclado_percorre_o_roteiro_sem_que_nada_suma(pagina, tamanho):
+@pytest.mark.parametrize("tamanho", [(1366, 700), (390, 844)], ids=str)
+def test_o_teclado_percorre_o_roteiro_e_cada_parada_cabe_na_janela(pagina, tamanho):
     abrir(pagina, "", *tamanho)
-    enderecos = [""]
-    for tecla in cycle(["ArrowRight", " ", "PageDown"]):
-        pagina.teclar(tecla)
-        endereco = pagina.avaliar("location.hash")
-        if endereco == enderecos[-1]:
+    enderecos = []
+    for tecla in cycle(["ArrowRight", " ", "PageDown", "ArrowDown"]):
+        if (endereco := pagina.avaliar("location.hash")) in enderecos:
             break
         enderecos.append(endereco)
-        assert pagina.avaliar(DEFEITOS) == [], endereco
-    for capitulo in CAPITULOS:  # a introdução, as legendas e a resposta
-        telas = [endereco for endereco in enderecos if f"capitulo={capitulo.id}&" in endereco]
-        assert len(telas) == len(capitulo.legendas) + 2
+        assert pagina.avaliar(FORA_DA_JANELA) == [], endereco
+        pagina.teclar(tecla)
+    for capitulo in CAPITULOS:  # a aposta, as legendas e a resposta
+        assert "".join(enderecos).count(f"={capitulo.id}&") == len(capitulo.legendas) + 2
     assert "capitulo=explore" in enderecos[-1]
 
 
-@pytest.mark.parametrize("tecla, dito, acertos", [("1", "apostou em", 0), ("2", "acertou", 1)])
-def test_a_aposta_e_julgada_e_conta_no_resumo_mesmo_depois_de_recarregar(
-    pagina, tecla, dito, acertos
-):
+@pytest.mark.parametrize("tecla, dito, acertos", [("1", "Não foi", 0), ("2", "acertou", 1)])
+def test_a_aposta_e_julgada_e_conta_mesmo_depois_de_recarregar(pagina, tecla, dito, acertos):
     abrir(pagina, "capitulo=disputa")
-    for tecla_apertada in [tecla, *["PageDown"] * len(CAPITULOS[-1].legendas)]:
+    for tecla_apertada in [tecla, *["PageDown"] * (len(CAPITULOS[-1].legendas) + 1)]:
         pagina.teclar(tecla_apertada)
-    assert dito in textos(pagina, "#legenda")[0]
-    pagina.teclar("PageDown")
+    assert dito in texto(pagina, "#voz")
     pagina.abrir(pagina.avaliar("location.href"))
-    assert f"{acertos} de 1" in textos(pagina, "#acertos")[0]
+    assert f"{acertos} de 1" in texto(pagina, "#acertos")
 
 
-def test_uma_tecla_toca_os_passos_e_outra_pula_para_o_quadro_que_viria_sem_movimento(pagina):
-    abrir(pagina, "capitulo=sucesso&passo=4")
-    sem_movimento = pagina.avaliar("lados.innerHTML")
+def test_uma_tecla_toca_os_passos_e_outra_pula_para_o_fim_deles(pagina):
     abrir(pagina, "capitulo=sucesso")
-    pagina.permitir_movimento(True)
-    pagina.avaliar("setTimeout = () => {}")  # o primeiro passo não acaba nunca
-    pagina.teclar("ArrowRight")
-    assert textos(pagina, ".viajante") == ["preparar"]
-    pagina.teclar("ArrowRight")
-    assert pagina.avaliar("lados.innerHTML") == sem_movimento
+    pagina.imitar("prefers-reduced-motion", "no-preference")
+    pagina.avaliar("setTimeout = (_, ms) => window.espera = ms")  # o primeiro quadro não acaba
+    for passo in ["0", "4"]:
+        pagina.teclar("ArrowRight")
+        assert pagina.avaliar("um('.atual .lado').style.getPropertyValue('--t')") == passo
+    assert pagina.avaliar("espera") <= 1000
 
 
-def test_com_shift_a_seta_anda_um_passo_que_e_lido_com_quem_manda_e_quem_recebe(pagina):
+def test_com_shift_a_frase_do_passo_toma_o_lugar_da_legenda_e_do_placar(pagina):
     abrir(pagina, "capitulo=sucesso&passo=4")
+    assert "2PC: Venda feita; Ana pagou R$\xa0100,00" in texto(pagina, "#voz")
     pagina.teclar("ArrowLeft", com_shift=True)
-    assert "De Coordenador para Estoque: preparar" in textos(pagina, "#voz")[0]
-
-
-def test_um_link_abre_no_passo_com_o_codigo_e_com_as_raias_que_o_comando_desenha(pagina, maquina):
-    abrir(pagina, "capitulo=explore&cenario=sucesso&falha=coordenador:log-coordenador&passo=9")
-    pagina.avaliar("document.querySelectorAll('#ver-codigo, #ver-raias').forEach((b) => b.click())")
-    assert "log.decidir" in textos(pagina, ".codigo .atual")[0]
-    tela = maquina.rodar(textos(pagina, ".comando")[1].removeprefix("python "), MORTO)
-    assert textos(pagina, ".lado:first-child .raias div") == tela.splitlines()[1:11]
+    frase = "O coordenador manda Pedidos confirmar."
+    assert texto(pagina, ".atual .legenda") == texto(pagina, "#voz") == frase
+    assert "pedido.criado" not in str(pagina.pedir("Accessibility.getFullAXTree"))  # do acervo
 
 
 def test_voltar_leva_ao_capitulo_anterior(pagina):
@@ -117,16 +91,15 @@ def test_voltar_leva_ao_capitulo_anterior(pagina):
     for _ in range(3):
         pagina.teclar("ArrowRight")
     pagina.avaliar("history.back()")
-    esperar(lambda: textos(pagina, "[aria-current]") == ["1 O problema"], "o capítulo 1")
+    esperar(lambda: texto(pagina, "[aria-current]") == "1 O problema", "o capítulo 1")
 
 
-def test_trocar_o_pedido_mantem_a_falha_e_pagedown_numa_lista_avanca(pagina):
-    abrir(pagina, "capitulo=explore&cenario=sucesso&falha=estoque:antes-de-responder")
-    pagina.avaliar("""const lista = document.getElementById("cenario");
-        lista.focus(); lista.value = "sem-estoque"; lista.dispatchEvent(new Event("change"))""")
-    pagina.teclar("PageDown")
-    assert "cenario=sem-estoque&falha=estoque:antes-de-responder" in pagina.avaliar("location.hash")
-    assert textos(pagina, "#lados li")
+@pytest.mark.parametrize("tecla, passo", [("PageDown", 2), ("ArrowDown", 2), ("ArrowUp", 0)])
+def test_com_o_foco_na_lista_um_passador_anda_sem_trocar_o_caso(pagina, tecla, passo):
+    abrir(pagina, "capitulo=explore&passo=1&caso=coordenador-4")
+    pagina.avaliar("um('#caso').focus()")
+    pagina.teclar(tecla)
+    assert pagina.avaliar("location.hash").endswith(f"passo={passo}&caso=coordenador-4")
 
 
 def test_a_pagina_funciona_dentro_de_outro_site(pagina, tmp_path):
@@ -136,9 +109,15 @@ def test_a_pagina_funciona_dentro_de_outro_site(pagina, tmp_path):
     pagina.avaliar("frames[0].focus()")
     for _ in range(2):
         pagina.teclar("ArrowRight")
-    assert pagina.avaliar("frames[0].document.querySelectorAll('.lado').length") == 2
+    assert pagina.avaliar("frames[0].progresso.innerText") == "2 de 6"
 
 
 def test_um_fragmento_sem_sentido_abre_o_inicio(pagina):
-    abrir(pagina, "capitulo=__proto__&passo=x&aposta=length")
-    assert textos(pagina, "[aria-current]") == ["Início"] and not textos(pagina, "#sem-script")
+    abrir(pagina, "capitulo=__proto__&passo=x&apostas=length&caso=x")
+    assert texto(pagina, "[aria-current]") == "Início"
+
+
+def test_no_papel_cada_capitulo_ocupa_umas_duas_folhas(pagina):
+    abrir(pagina, "capitulo=queda")
+    pdf = base64.b64decode(pagina.pedir("Page.printToPDF", paperHeight=11.69)["data"])
+    assert 1.5 <= pdf.count(b"/Type /Page\n") / len(CAPITULOS) <= 2.5

@@ -9,8 +9,7 @@ e `esquerda/trava`, só as de um lado. Estas são as peças:
 
     nas duas lojas   SETOR.selo, .banco, .cartao e .rodape; veredito
     no 2PC           SETOR.voto, .aviso, .trava e .duvida; log; fala
-    na saga          SETOR.fila, .evento, .ack, .recebido, .repetido, .compensacao e .anotacao;
-                     pedidos.fim
+    na saga          SETOR.fila, .evento, .ack, .recebido, .repetido, .anotacao e .segundo (cartão)
     na prateleira    CLIENTE.selo e CLIENTE.TIPO_DO_PASSO; prateleira; trava; a-mais
 
 Se o passo ou a peça de uma legenda não existem, a geração termina com um erro que diz onde.
@@ -69,9 +68,7 @@ class Capitulo(NamedTuple):
 
 
 PROBLEMA = Capitulo(
-    id="problema",
-    aba="O problema",
-    titulo="Um COMMIT ou quatro",
+    id="problema", aba="O problema", titulo="Um COMMIT ou quatro",
     introducao="""
         Um banco de dados junta várias alterações numa **transação**. No fim dela, o **COMMIT**
         grava todas, ou o **ROLLBACK** descarta todas. Esse tudo ou nada é a **atomicidade**. Carla
@@ -94,8 +91,7 @@ PROBLEMA = Capitulo(
             O **coordenador** é o programa que chama os setores, um por um. Como ainda não houve
             COMMIT, [o que esta transação escreveu é provisório](cartao)."""),
         Legenda(ESQUERDA, "coordenador", "rollback", """
-            Envio recusa, e um ROLLBACK [descarta a transação inteira](cartao). Carla não paga
-            nada."""),
+            Envio recusa, e um ROLLBACK [descarta a transação inteira](cartao). Carla não paga."""),
         Legenda(DIREITA, "pagamentos", "commit", """
             Agora são quatro bancos. Um COMMIT só alcança um banco, então
             [cada setor faz o seu](cartao)."""),
@@ -110,15 +106,12 @@ PROBLEMA = Capitulo(
         Uma transação que passa por vários bancos é uma **transação distribuída**. Fazer todos
         chegarem ao mesmo fim é o problema da **confirmação atômica** (atomic commitment).
 
-        Fazer os quatro COMMITs só no final não resolve, porque o programa pode morrer entre um
-        e outro.""",
+        Fazer os quatro COMMITs só no final não resolve, pois o programa pode morrer entre eles.""",
     funcoes=[um_commit, quatro_commits],
 )
 
 SUCESSO = Capitulo(
-    id="sucesso",
-    aba="Dá certo",
-    titulo="Quando tudo dá certo",
+    id="sucesso", aba="Dá certo", titulo="Quando tudo dá certo",
     introducao="""
         Ana pede 2 livros, por R$ 100,00, e nada falha. Vamos ver a mesma compra duas vezes: numa
         loja que usa o 2PC e em outra, que usa uma saga. As duas têm quatro bancos.""",
@@ -130,8 +123,7 @@ SUCESSO = Capitulo(
         não tem coordenador, e cada setor avisa o próximo.""",
     ),
     pergunta="Em qual loja Envio fica sabendo do pedido antes de Ana pagar?",
-    opcoes=EM_QUAL_LOJA,
-    certa="Só no 2PC",
+    opcoes=EM_QUAL_LOJA, certa="Só no 2PC",
     legendas=[
         Legenda(ESQUERDA, "estoque", "sim", """
             Na fase 1, o coordenador manda **preparar**, e cada setor vota. Quem diz SIM grava
@@ -157,7 +149,7 @@ SUCESSO = Capitulo(
             chega a vez de Envio, [a cobrança já teve COMMIT](pagamentos.cartao), e nada está
             travado."""),
         Legenda(DIREITA, *ATE_PARAR, """
-            Envio despacha o pacote e avisa Pedidos, que [conclui a compra](pedidos.fim) com um
+            Envio despacha o pacote e avisa Pedidos, que [conclui a compra](pedidos.segundo) com um
             segundo COMMIT."""),
     ],
     resposta="""
@@ -174,24 +166,19 @@ SUCESSO = Capitulo(
 )
 
 RECUSA = Capitulo(
-    id="recusa",
-    aba="Recusa",
-    titulo="Envio recusa",
+    id="recusa", aba="Recusa", titulo="Envio recusa",
     introducao="Voltamos à caneca de Carla. Envio continua sem entregar no CEP dela.",
     lados=(no_2pc("envio-recusado"), na_saga("envio-recusado")),
     lojas=(
-        "Basta um NÃO para o coordenador mandar **abortar**, e então ninguém cumpre o que prometeu.",
+        "Basta um NÃO para o coordenador mandar **abortar**, e ninguém cumpre o que prometeu.",
         """É tarde para um ROLLBACK. Quem já gravou faz uma **compensação**, que é uma transação
         nova, com o efeito contrário.""",
     ),
     pergunta="No fim, quantos lançamentos há no extrato de Carla?",
-    opcoes=[
-        "Nenhum, nas duas lojas", "Nenhum no 2PC e um na saga", "Nenhum no 2PC e dois na saga",
-    ],
+    opcoes=["Nenhum, nas duas lojas", "Nenhum no 2PC e um na saga", "Nenhum no 2PC e dois na saga"],
     certa="Nenhum no 2PC e dois na saga",
     legendas=[
-        Legenda(ESQUERDA, "envio", "recusa", """
-            Três setores prometem, e [Envio vota NÃO](envio.voto)."""),
+        Legenda(ESQUERDA, "envio", "recusa", "Três prometem, e [Envio vota NÃO](envio.voto)."),
         Legenda(ESQUERDA, *ATE_PARAR, """
             O coordenador [manda abortar](aviso), e cada um descarta a promessa e solta a trava.
             Nada saiu do lugar. O log fica vazio porque só guarda os CONFIRMAR."""),
@@ -200,13 +187,13 @@ RECUSA = Capitulo(
             [Carla já pagou](pagamentos.cartao). Envio é o **pivô**, o último passo que pode
             recusar. Se ele tivesse despachado, a compra não teria mais volta."""),
         Legenda(DIREITA, *ATE_PARAR, """
-            A recusa volta de setor em setor. Pagamentos e Estoque [compensam](compensacao), cada
-            um com um COMMIT novo. Uma compensação não pode desistir: se falha, é repetida até dar
-            certo."""),
+            A recusa volta de setor em setor. Pagamentos e Estoque
+            [compensam](pagamentos.segundo estoque.segundo), cada um com um COMMIT novo. Uma
+            compensação não pode desistir: se falha, é repetida até dar certo."""),
     ],
     resposta="""
         O saldo termina igual. Mas
-        [a saga cobrou e devolveu](direita/pagamentos.cartao pagamentos.compensacao), e alguém teve
+        [a saga cobrou e devolveu](direita/pagamentos.cartao pagamentos.segundo), e alguém teve
         de programar essa devolução.""",
     saiba_mais="""
         Os passos antes do pivô têm compensação. Os que vêm depois dele, como o de Pedidos, que
@@ -221,9 +208,7 @@ RECUSA = Capitulo(
 )
 
 QUEDA = Capitulo(
-    id="queda",
-    aba="Queda",
-    titulo="Pagamentos cai antes de responder",
+    id="queda", aba="Queda", titulo="Pagamentos cai antes de responder",
     introducao="""
         Um programa pode **cair** a qualquer momento. Ele perde o que tinha na memória, mas o banco
         dele continua lá. Ana pede os livros. Pagamentos grava, cai antes de responder e só volta
@@ -234,8 +219,7 @@ QUEDA = Capitulo(
         "Uma fila guarda o evento até receber o ack, mesmo que demore.",
     ),
     pergunta="Em qual loja Ana acaba recebendo os livros?",
-    opcoes=EM_QUAL_LOJA,
-    certa="Só na saga",
+    opcoes=EM_QUAL_LOJA, certa="Só na saga",
     legendas=[
         Legenda(ESQUERDA, "coordenador", "silencio", """
             Pagamentos grava a promessa e cai, sem votar. [O prazo acaba](pagamentos.voto). O
@@ -278,9 +262,7 @@ QUEDA = Capitulo(
 )
 
 DEPOIS_DO_SIM = Capitulo(
-    id="depois-do-sim",
-    aba="Após o SIM",
-    titulo="Pagamentos cai depois de responder",
+    id="depois-do-sim", aba="Após o SIM", titulo="Pagamentos cai depois de responder",
     introducao="É a mesma compra, e Pagamentos cai de novo, só que um instante mais tarde.",
     lados=(no_2pc("sucesso", DEPOIS_DE_RESPONDER), na_saga("sucesso", DEPOIS_DE_RESPONDER)),
     lojas=(
@@ -316,15 +298,12 @@ DEPOIS_DO_SIM = Capitulo(
         O 2PC garante que todos chegam ao mesmo fim, e não que chegam ao mesmo tempo. Por isso o
         pacote pode sair antes da cobrança. A trava impede que Ana gaste esse saldo enquanto isso.
 
-        O nosso coordenador repete o aviso na recuperação. Um de verdade insiste de tempos em
-        tempos.""",
+        O nosso coordenador só repete o aviso na recuperação. Um de verdade fica insistindo.""",
     funcoes=[confirmar_em_todos, Participante.confirmar],
 )
 
 SEM_ANOTAR = Capitulo(
-    id="sem-anotar",
-    aba="Sem anotar",
-    titulo="E se ninguém anotasse nada?",
+    id="sem-anotar", aba="Sem anotar", titulo="E se ninguém anotasse nada?",
     introducao="""
         Vamos tirar uma peça de cada loja, para ver se ela faz falta. Ana pede os mesmos livros.""",
     lados=(
@@ -359,7 +338,7 @@ SEM_ANOTAR = Capitulo(
             ack, o evento continua na fila."""),
         Legenda(DIREITA, *ATE_PARAR, """
             Na volta, [o evento vem de novo](pagamentos.repetido), e
-            [Pagamentos cobra outra vez](pagamentos.cartao). A fila entrega **pelo menos uma vez**,
+            [Pagamentos cobra outra vez](pagamentos.segundo). A fila entrega **pelo menos uma vez**,
             e não exatamente uma."""),
     ],
     resposta="""
@@ -378,9 +357,7 @@ SEM_ANOTAR = Capitulo(
 )
 
 BLOQUEIO = Capitulo(
-    id="bloqueio",
-    aba="Bloqueio",
-    titulo="Cai quem iniciou o pedido",
+    id="bloqueio", aba="Bloqueio", titulo="Cai quem iniciou o pedido",
     introducao="""
         As duas lojas estão inteiras de novo. Agora cai o programa que começa o pedido e dá a
         resposta ao cliente. Enquanto isso, outro sistema, que usa o mesmo Estoque, também quer
@@ -394,8 +371,7 @@ BLOQUEIO = Capitulo(
         "Cai Pedidos, quando a notícia do pagamento já espera na fila de Envio.",
     ),
     pergunta="Em qual loja o pacote de Ana sai antes de o programa voltar?",
-    opcoes=EM_QUAL_LOJA,
-    certa="Só na saga",
+    opcoes=EM_QUAL_LOJA, certa="Só na saga",
     legendas=[
         Legenda(ESQUERDA, "coordenador", "queda", """
             Os quatro prometeram, e nenhum pode decidir sozinho. Essa espera é o **bloqueio** do
@@ -425,9 +401,7 @@ BLOQUEIO = Capitulo(
 )
 
 DECISAO = Capitulo(
-    id="decisao",
-    aba="Decisão",
-    titulo="Por que Estoque não desiste de esperar?",
+    id="decisao", aba="Decisão", titulo="Por que Estoque não desiste de esperar?",
     introducao="""
         Agora **os dois lados são o 2PC**, e o primeiro é a história do capítulo anterior. Os quatro
         setores dizem SIM, e o coordenador cai sem avisar ninguém. Segurar 100 livros custa caro, e
@@ -436,10 +410,7 @@ DECISAO = Capitulo(
         no_2pc("sucesso", cair_em=8, titulo="2PC: cai antes de decidir"),
         no_2pc("sucesso", cair_em=9, titulo="2PC: cai depois de decidir"),
     ),
-    lojas=(
-        "Ele cai logo **antes** de gravar a decisão.",
-        "Ele cai logo **depois** de gravar a decisão.",
-    ),
+    lojas=("Ele cai logo **antes** de gravar a decisão.", "Ele cai logo **depois** de gravá-la."),
     pergunta="Se todos disseram SIM, o que Estoque pode fazer sozinho, sem risco de errar?",
     opcoes=["Abortar", "Confirmar", "Nenhum dos dois"],
     certa="Nenhum dos dois",
@@ -456,8 +427,7 @@ DECISAO = Capitulo(
         Voltemos ao instante da queda: [Estoque vê o mesmo nos dois casos](estoque.cartao
         estoque.trava). Se confirmasse, erraria no primeiro. Se abortasse, no segundo.""",
     saiba_mais="""
-        Perguntar aos outros participantes não adianta, porque eles também veem o mesmo nos dois
-        casos.
+        Perguntar aos outros não adianta, porque eles também veem o mesmo nos dois casos.
 
         Quem desiste assim mesmo toma uma **decisão heurística** e arrisca a atomicidade. Na
         prática, o remédio é replicar o log do coordenador por **consenso** (Paxos, Raft).""",
@@ -465,9 +435,7 @@ DECISAO = Capitulo(
 )
 
 TRAVAS = Capitulo(
-    id="travas",
-    aba="Travas",
-    titulo="Para que serve uma trava?",
+    id="travas", aba="Travas", titulo="Para que serve uma trava?",
     introducao="""
         Dois pedidos ao mesmo tempo deveriam terminar como se um tivesse vindo depois do outro. Essa
         garantia é o **isolamento**. Há 50 canecas. Ana pede 30, Carla pede 30, as duas podem pagar,
@@ -477,7 +445,7 @@ TRAVAS = Capitulo(
         Lado("2PC sem travas", SemTravas(CODIGO_REAL, TRINTA_CANECAS_CADA)),
     ),
     lojas=(
-        "É o 2PC de sempre. Estoque confere a prateleira para votar, e as canecas só saem na fase 2.",
+        "É o nosso 2PC. Estoque confere a prateleira para votar, e as canecas só saem na fase 2.",
         "Também é o 2PC, mas aqui ninguém trava nada.",
     ),
     pergunta="Sem as travas, o que Estoque responde?",
@@ -513,9 +481,7 @@ TRAVAS = Capitulo(
 )
 
 DISPUTA = Capitulo(
-    id="disputa",
-    aba="Disputa",
-    titulo="Os dois últimos notebooks",
+    id="disputa", aba="Disputa", titulo="Os dois últimos notebooks",
     introducao="""
         Restam 2 notebooks. Carla pede os dois, mas não tem saldo. Antes de Pagamentos recusar
         Carla, chega Ana, que também pede os dois e pode pagar.""",
@@ -525,8 +491,7 @@ DISPUTA = Capitulo(
         "Nada fica travado entre um passo e outro, e a reserva sai da prateleira na hora.",
     ),
     pergunta="Em qual loja Ana leva os notebooks?",
-    opcoes=EM_QUAL_LOJA,
-    certa="Só no 2PC",
+    opcoes=EM_QUAL_LOJA, certa="Só no 2PC",
     legendas=[
         Legenda(ESQUERDA, "estoque", "espera", """
             Carla chega primeiro, e Estoque [trava os notebooks](trava), que continuam na
@@ -555,8 +520,7 @@ DISPUTA = Capitulo(
         Richardson estende o termo à saga inteira, que ainda não tinha terminado. Uma saída é a
         **trava semântica**, que marca a reserva como provisória.
 
-        Aqui, o nosso 2PC venderia a Ana até sem as travas, porque só mexe na prateleira na
-        fase 2.""",
+        Aqui, o nosso 2PC venderia a Ana até sem travas, pois só mexe na prateleira na fase 2.""",
     funcoes=[estoque.prometer, servico_estoque.reservar],
 )
 

@@ -45,34 +45,27 @@ def _cai_um_setor() -> Iterator[Caso]:
     na_volta = NA_VOLTA.format("o evento sem ack é entregue de novo")
     for quem in SETORES[1:]:
         for quando in MOMENTOS:
-            lados = (
-                no_2pc("sucesso", QuemCai(quem, quando)),
-                na_saga("sucesso", QuemCai(quem, quando)),
-            )
+            quem_cai = QuemCai(quem, quando)
+            lados = no_2pc("sucesso", quem_cai), na_saga("sucesso", quem_cai)
             texto = passo_de_queda("", quem, quando).texto
             yield Caso(f"{quem}-{quando}", texto, lados, NA_QUEDA.format(""), na_volta)
 
 
 def _cai_quem_iniciou() -> Iterator[Caso]:
-    """O coordenador cai depois de cada gravação. Pedidos, depois do evento de quem votou por último."""
-    eventos = rodar(na_saga("sucesso").loja).passos("evento")
+    """O coordenador cai após cada gravação, e Pedidos, após o evento de quem votou por último."""
+    eventos = rodar(na_saga("sucesso")).passos("evento")
     na_volta = NA_VOLTA.format("Pedidos repete o primeiro evento")
-    *gravacoes, _ = rodar(no_2pc("sucesso").loja).passos("sim", "log", "feito")
+    *gravacoes, _ = rodar(no_2pc("sucesso")).passos("sim", "log", "feito")
     for passo in gravacoes:
         quem = passo.de.capitalize()
         if passo.tipo == "sim":
             evento = next(evento.texto for evento in eventos if evento.de == passo.de)
         quando = {"sim": f"do SIM de {quem}", "log": "de decidir", "feito": f"de {quem} confirmar"}
-        yield Caso(
-            f"coordenador-{passo.numero}",
-            f"O coordenador cai depois {quando[passo.tipo]}",
-            (
-                no_2pc("sucesso", cair_em=passo.numero),
-                na_saga("sucesso", pedidos_cai_apos=f"p-1:{evento}"),
-            ),
-            NA_QUEDA.format(f"Na saga, cai Pedidos, depois de {evento}. "),
-            na_volta,
-        )
+        saga = na_saga("sucesso", pedidos_cai_apos=f"p-1:{evento}")
+        lados = no_2pc("sucesso", cair_em=passo.numero), saga
+        texto = f"O coordenador cai depois {quando[passo.tipo]}"
+        na_queda = NA_QUEDA.format(f"Na saga, cai Pedidos, depois de `{evento}`. ")
+        yield Caso(f"coordenador-{passo.numero}", texto, lados, na_queda, na_volta)
 
 
 def paradas_de(caso: Caso) -> Iterator[Parada]:

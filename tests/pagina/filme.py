@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
-from pecas import Peca, atributos_de
+from pecas import Peca, atributos
 
 
 class Aparicao(NamedTuple):
@@ -26,10 +26,10 @@ class Acervo:
     def __init__(self) -> None:
         self.ids: dict[str, str] = {}  # {um desenho: o id dele}
 
-    def usar(self, svg: str, x: float = 0, y: float = 0, atributos: str = "") -> str:
+    def usar(self, svg: str, x: float = 0, y: float = 0, extra: str = "") -> str:
         """Devolve o <use> que põe este desenho neste lugar."""
         id = self.ids.setdefault(svg, f"d{len(self.ids):x}")
-        return f"<use href=#{id}{atributos_de(x=x, y=y)}{atributos} />"
+        return f"<use href=#{id}{atributos(x=x, y=y)}{extra} />"
 
     def colocar(self, pecas: Iterable[Peca]) -> str:
         """Devolve o SVG destas peças, cada uma no seu lugar."""
@@ -52,10 +52,10 @@ class Acervo:
         """Muitas histórias têm os mesmos grupos, como o do cenário, que fica do começo ao fim."""
         limites = {"de": aparicao.de, "ate": aparicao.ate}
         estilo = ";".join(f"--{nome}:{passo}" for nome, passo in limites.items() if passo)
-        atributos = f"{atributos_de(aparicao.entrada)} style={estilo}" if estilo else ""
+        extra = f"{atributos(aparicao.entrada)} style={estilo}" if estilo else ""
         if len(pecas) == 1:
-            return self.usar(pecas[0].svg, *pecas[0].centro, atributos)
-        return self.usar(self.colocar(pecas), atributos=atributos)
+            return self.usar(pecas[0].svg, *pecas[0].centro, extra)
+        return self.usar(self.colocar(pecas), extra=extra)
 
 
 def _aparicoes(peca: Peca, cenas: list[set[Peca]]) -> Iterator[Aparicao]:

@@ -7,7 +7,7 @@ Para pôr um capítulo, basta editar capitulos.py. Dali, ele passa por estes arq
     como desenhar    pecas.py, palco.py       as formas, e o que é um palco
                      palco_2pc.py, palco_saga.py, prateleira.py    os três palcos
                      placar.py, frases.py     o placar e a frase de cada passo
-    como mostrar     paradas.py               cada legenda vira uma parada, se combina com a história
+    como mostrar     paradas.py               cada legenda vira uma parada conferida
                      filme.py                 cada história vira um SVG
                      marcacao.py              cada parada vira uma <section>
                      modelo.html, estilo.css, script.js    a capa, o resumo e o resto da página
@@ -40,7 +40,7 @@ def gerar() -> str:
     for grupo, do_grupo in casos().items():
         opcoes = "".join(f'<option value="{caso.id}">{caso.texto}</option>' for caso in do_grupo)
         lista.append(f'<optgroup label="{grupo}">{opcoes}</optgroup>')
-        modelos += map(marcacao.caso, do_grupo)
+        modelos.append("\n".join(map(marcacao.caso, do_grupo)))
     lacunas = {
         "estilo": (AQUI / "estilo.css").read_text("utf-8"),
         "script": (AQUI / "script.js").read_text("utf-8"),

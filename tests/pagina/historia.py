@@ -7,23 +7,18 @@ from comum.pedido import PedidoNovo
 from comum.raias import Passo, Tipo
 from comum.terminal import reais
 from comum.veredito import unidades
+from lados import Lado
 from simulacao.busca import Plano
-from simulacao.loja import LojaSimulada, Observador
+from simulacao.loja import Observador
 from simulacao.narrador import Registro, Retrato, narrar, retratar
 
 ESTADOS = {"pendente": "pedido criado", "concluido": "concluído", "cancelado": "cancelado"}
 
 
-class Mudanca(NamedTuple):
-    """O que um passo mudou num banco, como "−2 livros". devolve: se desfaz uma mudança anterior."""
-
-    texto: str
-    devolve: bool = False
-
-
 class Historia(NamedTuple):
     """O que aconteceu numa loja até certo passo. O primeiro passo é o 1, e o 0 é o início."""
 
+    titulo: str
     pedidos: dict[str, PedidoNovo]  # por id
     inicio: Retrato
     registros: list[Registro]
@@ -45,8 +40,15 @@ class Historia(NamedTuple):
     @property
     def produto(self) -> str:
         """O produto do primeiro pedido. Os palcos só desenham histórias com um produto."""
-        primeiro, *_ = self.pedidos.values()
-        return primeiro["itens"][0]["produto"]
+        return self.pedidos["p-1"]["itens"][0]["produto"]
+
+    def cliente(self, id: str) -> str:
+        """Devolve quem fez este pedido."""
+        return self.pedidos[id]["cliente"]
+
+    def pede(self, id: str) -> int:
+        """Devolve quantas unidades este pedido quer."""
+        return self.pedidos[id]["itens"][0]["quantidade"]
 
     def passos(self, *tipos: Tipo, de: str = "") -> list[Passo]:
         """Devolve todos os passos, ou só os destes tipos, ou só os de alguém."""
@@ -84,28 +86,27 @@ class Historia(NamedTuple):
         motivos = {linha["pedido"]: linha["motivo"] for linha in self.linhas("pedidos", "pedidos")}
         return str(recusa.nota or motivos[recusa.pedido])
 
-    def mudancas(self, setor: str) -> list[Mudanca]:
-        """Devolve o que já mudou no banco deste setor, da mudança mais antiga à mais nova."""
+    def mudancas(self, setor: str) -> list[str]:
+        """Devolve o que mudou no banco deste setor, em ordem, como ["−2 livros", "+2 livros"]."""
         mudancas = []
         for antes, depois in pairwise(self.retratos):
             sairam = sum(depois.sairam.values()) - sum(antes.sairam.values())
             pagou = sum(depois.pagaram.values()) - sum(antes.pagaram.values())
             if setor == "pedidos" and estados(depois) != estados(antes):
-                mudancas += [Mudanca(ESTADOS[estado]) for estado in estados(depois)]
+                mudancas += [ESTADOS[estado] for estado in estados(depois)]
             elif setor == "estoque" and sairam:
-                mudancas.append(_com_sinal(sairam, self.em_unidades(abs(sairam))))
+                mudancas.append(("−" if sairam > 0 else "+") + self.em_unidades(abs(sairam)))
             elif setor == "pagamentos" and pagou:
-                mudancas.append(_com_sinal(pagou, reais(abs(pagou))))
+                mudancas.append(("−" if pagou > 0 else "+") + reais(abs(pagou)))
             elif setor == "envio" and depois.pacotes > antes.pacotes:
-                mudancas.append(Mudanca("despachado"))
+                mudancas.append("despachado")
         return mudancas
 
 
-def rodar(loja: LojaSimulada) -> Historia:
-    """Roda a loja e devolve a história inteira."""
-    loja.recomecar(Plano(), Observador())
-    inicio = retratar(loja)
-    return Historia(loja.pedidos, inicio, narrar(loja))
+def rodar(lado: Lado) -> Historia:
+    """Roda a loja de um lado e devolve a história inteira."""
+    lado.loja.recomecar(Plano(), Observador())
+    return Historia(lado.titulo, lado.loja.pedidos, retratar(lado.loja), narrar(lado.loja))
 
 
 def estados(retrato: Retrato) -> list[str]:
@@ -117,7 +118,3 @@ def evento_na_fila(retrato: Retrato, setor: str) -> str:
     """Devolve o tipo do último evento da fila deste setor, como "pedido.criado", ou ""."""
     fila = retrato.raias[setor].fila
     return fila[-1].partition(":")[2] if fila else ""
-
-
-def _com_sinal(saiu: int, quanto: str) -> Mudanca:
-    return Mudanca(f"−{quanto}") if saiu > 0 else Mudanca(f"+{quanto}", devolve=True)

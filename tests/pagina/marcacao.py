@@ -13,8 +13,8 @@ from e_se import Caso, paradas_de
 from filme import Acervo
 from frases import dizer_o_passo
 from lados import Lado
-from palco import ESTREITO, LARGO, MINIATURA
-from paradas import ACENDE, Filmagem, Parada, Roteiro, Trecho, Vista
+from palco import ESTREITO, LARGO, MINIATURA, Vista
+from paradas import ACENDE, Filmagem, Parada, Roteiro, Trecho
 from pecas import anel
 from placar import COLUNA, TIRA
 
@@ -47,11 +47,9 @@ class Marcacao:
         capitulo = roteiro.capitulo
         figuras = ""
         for filmagem, texto in zip(roteiro.filmagens, capitulo.lojas):
-            desenho = _svg(MINIATURA, self.acervo.filmar([filmagem.palco.miniatura()]))
-            titulo = _so_para_ouvir(f"{filmagem.lado.titulo}.")
-            figuras += (
-                f"<figure>{desenho}<figcaption>{titulo}{em_linha(texto)}</figcaption></figure>"
-            )
+            desenho = _svg(MINIATURA, self.acervo.filmar([filmagem.miniatura]))
+            legenda = _so_para_ouvir(f"{filmagem.lado.titulo}.") + em_linha(texto)
+            figuras += f"<figure>{desenho}<figcaption>{legenda}</figcaption></figure>"
         opcoes = ""
         for tecla, opcao in enumerate(capitulo.opcoes, 1):
             valor = "certa" if opcao == capitulo.certa else "errada"
@@ -69,7 +67,7 @@ class Marcacao:
         em_cena = [trecho for trecho in parada.trechos if trecho.em_cena]
         quadros = max(len(trecho.quadros) for trecho in em_cena)
         paragrafos = "".join(f"<p hidden>{_frases(em_cena, n)}" for n in range(quadros - 1))
-        placares = [t.filmagem.placares[t.quadros[-1]].por_extenso() for t in parada.trechos]
+        placares = [str(t.filmagem.placares[t.quadros[-1]]) for t in parada.trechos]
         paragrafos += "<p>" + em_linha(parada.legenda) + _so_para_ouvir(" ".join(placares))
         juntos = len(em_cena) == 2
         lados = "".join(self._lado(trecho, juntos) for trecho in parada.trechos)
@@ -78,16 +76,15 @@ class Marcacao:
 
     def _lado(self, trecho: Trecho, juntos: bool) -> str:
         """O estilo escolhe, entre estas vistas, as que cabem na janela ou no papel."""
-        vistas: list[Vista] = [ESTREITO, TIRA] if juntos else [LARGO, ESTREITO, TIRA, COLUNA]
+        vistas = [ESTREITO, TIRA] if juntos else [LARGO, ESTREITO, TIRA, COLUNA]
         svgs = ""
         for vista in vistas if trecho.em_cena else [COLUNA]:
             filme = self.acervo.filmar(trecho.filmagem.cenas[vista])
             svgs += _svg(vista, filme + self.acervo.colocar(map(anel, trecho.acesas(vista))))
         classes = "lado" if trecho.em_cena else "lado descansa"
-        passos = (
-            f'style="--t:{trecho.quadros[-1]}" data-passos="{" ".join(map(str, trecho.quadros))}"'
-        )
-        return f'<div class="{classes}" {passos} aria-hidden="true">{svgs}</div>'
+        passos = " ".join(map(str, trecho.quadros))
+        filme = f'style="--t:{trecho.quadros[-1]}" data-passos="{passos}"'
+        return f'<div class="{classes}" {filme} aria-hidden="true">{svgs}</div>'
 
 
 def _tela(classes: str, capitulo: str, *partes: str) -> str:
@@ -95,10 +92,8 @@ def _tela(classes: str, capitulo: str, *partes: str) -> str:
     return f'<section class="{classes}" data-capitulo="{capitulo}">\n{conteudo}\n</section>'
 
 
-def _svg(vista: Vista, conteudo: str) -> str:
-    return (
-        f'<svg class="{vista.nome}" viewBox="0 0 {vista.largura} {vista.altura}">{conteudo}</svg>'
-    )
+def _svg(vista: Vista, pecas: str) -> str:
+    return f'<svg class="{vista.nome}" viewBox="0 0 {vista.largura} {vista.altura}">{pecas}</svg>'
 
 
 def _frases(trechos: list[Trecho], quadro: int) -> str:
@@ -141,11 +136,9 @@ def _codigo(funcao: Callable[..., object]) -> str:
 
 
 def _comandos(lado: Lado) -> str:
-    notas = ""
-    if lado.digitar:
-        notas += f"Depois da queda, digite `{lado.digitar}`. "
+    notas = f"Depois da queda, digite “`{lado.digitar}`”. " if lado.digitar else ""
     if "orquestracao.py" in lado.comandos[0]:
-        notas += "`orquestracao.py` só inicia os programas."
+        notas += "O `orquestracao.py` só inicia os programas."
     comandos = _pre("\n".join(lado.comandos))
     return comandos + (f'<p class="nota">{em_linha(notas)}</p>' if notas else "")
 

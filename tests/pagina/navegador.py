@@ -16,7 +16,8 @@ from typing import Any
 
 AQUI = Path(__file__).resolve().parent
 DA_IMAGEM = "#capitulo=recusa&passo=999"
-CODIGOS = {" ": 32, "PageUp": 33, "PageDown": 34, "ArrowLeft": 37, "ArrowRight": 39}
+CODIGOS = {" ": 32, "PageUp": 33, "PageDown": 34, "ArrowLeft": 37, "ArrowUp": 38}
+CODIGOS |= {"ArrowRight": 39, "ArrowDown": 40}
 SHIFT = 8
 
 
@@ -34,12 +35,11 @@ class Navegador:
         self.pedir("Runtime.enable")
         self.pedir("Page.enable")
 
-    def permitir_movimento(self, pode: bool) -> None:
-        """Faz o papel do sistema, que pode pedir às páginas que não tenham animações."""
-        opcao = {"name": "prefers-reduced-motion", "value": "no-preference" if pode else "reduce"}
-        self.pedir("Emulation.setEmulatedMedia", features=[opcao])
+    def imitar(self, preferencia: str, valor: str) -> None:
+        """Faz o papel do sistema, como em imitar("prefers-reduced-motion", "reduce")."""
+        self.pedir("Emulation.setEmulatedMedia", features=[{"name": preferencia, "value": valor}])
 
-    def abrir(self, endereco: str, largura: int = 1366, altura: int = 768) -> None:
+    def abrir(self, endereco: str, largura: int = 1366, altura: int = 700) -> None:
         """Carrega uma página, numa janela deste tamanho em pixels, e espera os scripts dela."""
         medidas = {"width": largura, "height": altura, "deviceScaleFactor": 1, "mobile": False}
         self.pedir("Emulation.setDeviceMetricsOverride", **medidas)

@@ -5,182 +5,135 @@ fica na seta que desce até o setor.
 """
 
 from collections.abc import Iterator
-from itertools import pairwise
 
+from comum.raias import Tipo
 from historia import Historia, evento_na_fila
-from lados import Lado
-from palco import (
-    LARGO,
-    MINIATURA,
-    SETORES,
-    PalcoDeSetores,
-    Planta,
-    cartao,
-    cartao_gravado,
-    fio_ate_o_banco,
-    no_banco,
-    rodape_de_estoque,
-)
-from pecas import FRENTE, FUNDO, Peca, Ponto, Rotulo, caixa, no_tom, selo, seta
+from palco import MINIATURA, SETORES, PalcoDeSetores
+from pecas import FRENTE, FUNDO, Peca, Ponto, Rotulo, caixa, selo, seta
 
-ENTREGAS = "recebe", "recebe-de-novo"
+ENTREGAS: list[Tipo] = ["recebe", "recebe-de-novo"]
 
 
 class PalcoDaSaga(PalcoDeSetores):
     """Desenha um pedido nos microsserviços."""
 
-    TIPOS = {"evento", "evento-de-volta", "recebe", "recebe-de-novo", "ack", "queda", "reinicio"}
+    TIPOS = {*ENTREGAS, "evento", "evento-de-volta", "ack", "queda", "reinicio"}
     TIPOS |= {"trabalho", "recusa", "compensacao", "releitura"}
 
-    def __init__(self, lado: Lado):
-        super().__init__(lado)
-        if any(len(r.raias[setor].fila) > 1 for r in self.historia.retratos for setor in SETORES):
-            raise ValueError("este palco só desenha um evento em cada fila")
-        # Todos anotam, mas uma anotação só aparece no banco de quem cai. Em Pedidos, não caberia.
-        self.anotam = {passo.de for passo in self.historia.passos("queda")} - {"pedidos"}
-        self.de_volta = {
-            evento_na_fila(registro.retrato, registro.passo.para)
-            for registro in self.historia.registros
-            if registro.passo.tipo == "evento-de-volta" and registro.passo.para
-        }
-
-    def desenhar(self, historia: Historia, planta: Planta) -> Iterator[Peca]:
-        """Devolve as peças, de cima para baixo."""
-        yield from _rabbitmq(planta)
-        yield from _publicacoes(historia, planta)
+    def desenhar(self) -> Iterator[Peca]:
+        """Os bancos da miniatura ficam vazios."""
+        altura = self._fila("pedidos").base(5).y - 32
+        faixa = caixa("faixa", "agua", self.vista.largura - 4, altura)
+        faixa = faixa.em(Ponto(self.meio, 32 + altura / 2), camada=FUNDO)
+        yield from (faixa, selo("agua", "RabbitMQ").em(faixa.topo(-4), camada=FRENTE))
+        yield from self._publicacoes()
         for setor in SETORES:
-            yield _fila(setor, planta)
-            yield from self._na_fila(historia, setor, planta)
-            yield _entrega(historia, setor, planta)
-            yield from self._os_que_sairam(historia, setor, planta)
-            yield from self.programa(historia, setor, planta)
-            yield fio_ate_o_banco(setor, planta)
-            yield planta.banco(setor)
-            if planta != MINIATURA:
-                yield from self._no_banco(historia, setor, planta)
+            yield from (self._fila(setor), self._entrega(setor))
+            yield from self._na_fila(setor)
+            yield from self._os_que_sairam(setor)
+            yield from self.programa(setor)
+            yield from (self.fio_ate_o_banco(setor), self.banco(setor))
+            yield from self._conteudo(setor) if self.vista != MINIATURA else []
+
+    def _fila(self, setor: str) -> Peca:
+        lugar = self.lugar(setor)
+        y, altura, y_do_nome = (67, 38, 0) if self.vista == MINIATURA else (97, 86, -31)
+        nome = Rotulo(f"fila de {setor.capitalize()}" if self.largo else "fila")
+        fila = caixa("bandeja", "agua", lugar.largura, altura).com("agua", nome.svg(y=y_do_nome))
+        return fila.em(Ponto(lugar.centro.x, y), f"{setor}.fila", FUNDO)
+
+    def _publicacoes(self) -> Iterator[Peca]:
+        """Devolve uma seta para cada evento publicado. Quando a saga volta, as da ida desbotam."""
+        passos = [p for p in self.historia.passos("evento", "evento-de-volta") if p.para]
+        ida = "palido" if self.historia.passos("evento-de-volta") else "agua"
+        tons = {(p.de, p.para): "roxo" if p.tipo == "evento-de-volta" else ida for p in passos}
+        for (de, para), tom in tons.items():
+            setor, fila = self.lugar(de), self._fila(para)
+            distancia, beira = SETORES.index(para) - SETORES.index(de), setor.largura / 2 - 10
+            if abs(distancia) == 1:
+                saida = setor.topo().mais(distancia * beira)
+                ponta = fila.base().mais(-distancia * beira)
+                caminho = f"M{saida}C{saida.mais(y=-40)} {ponta.mais(y=50)} {ponta.mais(y=9)}"
+                yield seta(tom, caminho, ponta, sentido=-1)
+            else:  # dá a volta pela direita e por cima das filas
+                saida, ponta = setor.topo().mais(beira), fila.topo(4)
+                pe = Ponto(self.vista.largura - 6, fila.base().y)
+                caminho = f"M{saida}C{saida.mais(y=-40)} {pe.mais(y=50)} {pe}V{ponta.y - 3}"
+                yield seta(tom, f"{caminho}q0-10-10-10H{ponta.x + 5}q-5 0-5 5", ponta, sentido=1)
+
+    def _entrega(self, setor: str) -> Peca:
+        """Devolve a seta da fila até o setor, que fica acesa enquanto ele trata um evento."""
+        tratando = self.historia.ultimo("ack", "queda", *ENTREGAS, de=setor) in ENTREGAS
+        caminho = f"M{self._fila(setor).base()}L{self.lugar(setor).topo(-9)}"
+        return seta("agua" if tratando else "palido", caminho, self.lugar(setor).topo(), sentido=1)
+
+    def _na_fila(self, setor: str) -> Iterator[Peca]:
+        """Devolve o evento que a fila guarda ou, se ele saiu, o ack."""
+        if len(self.historia.agora.raias[setor].fila) > 1:
+            raise ValueError("este palco só desenha um evento em cada fila")
+        centro = self._fila(setor).centro.mais(y=10)
+        if evento := evento_na_fila(self.historia.agora, setor):
+            vezes = _recebidos(self.historia, setor).count(evento)
+            estado, entrada = "falta o ack" if vezes == 1 else f"{vezes}ª entrega", ""
+            if self.historia.ultimo("ack", *ENTREGAS, de=setor) not in ENTREGAS:
+                estado, entrada = "à espera", "sobe"
+            linhas = [*self._nome(evento, "forte branco"), Rotulo(estado, "branco", "envelope")]
+            peca = self.ficha("cheio", self._tom(evento), 50 if self.largo else 58, *linhas)
+            yield peca.em(centro, f"{setor}.evento", entrada=entrada)
+        elif self.historia.passos("ack", de=setor):
+            linhas = [Rotulo("ack", "forte", "certo"), Rotulo("o evento saiu")]
+            yield self.ficha("nenhuma", "cinza", 44, *linhas).em(centro, f"{setor}.ack")
+
+    def _os_que_sairam(self, setor: str) -> Iterator[Peca]:
+        """Devolve o nome de cada evento que teve ack. Se ele veio duas vezes, isso também fica."""
+        acks = [n for n, p in enumerate(self.historia.passos()) if (p.de, p.tipo) == (setor, "ack")]
+        eventos = _recebidos(self.historia.ate(max(acks, default=0)), setor)
+        if len(eventos) > 2:
+            raise ValueError(f"na seta de {setor.capitalize()} só cabem duas entregas")
+        for posicao, evento in enumerate(eventos):
+            repetido = evento in eventos[:posicao]
+            linhas = self._nome("2ª entrega" if repetido else evento, "" if self.largo else "miudo")
+            largura, altura = max(linha.largura for linha in linhas) + 14, 12 + 10 * len(linhas)
+            peca = caixa("vazado", self._tom(evento), largura, altura, *linhas)
+            nome = f"{setor}.{'repetido' if repetido else 'recebido'}"
+            yield peca.em(self._fila(setor).base(21 + 35 * posicao), nome, FRENTE)
+
+    def _nome(self, evento: str, classes: str) -> list[Rotulo]:
+        """No palco estreito, o nome de um evento se quebra depois do ponto."""
+        linhas = evento if self.largo else evento.replace(".", ".\n")
+        return [Rotulo(linha, classes) for linha in linhas.splitlines()]
 
     def _tom(self, evento: str) -> str:
-        return "roxo" if evento in self.de_volta else "agua"
+        de_volta = {passo.texto for passo in self.historia.passos("evento-de-volta")}
+        return "roxo" if evento in de_volta else "agua"
 
-    def _na_fila(self, historia: Historia, setor: str, planta: Planta) -> Iterator[Peca]:
-        """Devolve o evento que a fila guarda ou, se ele saiu, o ack."""
-        centro, largura = _fila(setor, planta).centro.mais(y=10), planta.coluna - 14
-        if evento := evento_na_fila(historia.agora, setor):
-            vezes = _entregas(historia, setor).count(evento)
-            if historia.ultimo("ack", *ENTREGAS, de=setor) in (None, "ack"):
-                estado, entrada = "à espera", "sobe"
-            else:
-                estado, entrada = "falta o ack" if vezes == 1 else f"{vezes}ª entrega", ""
-            linhas = [Rotulo(parte, "forte branco") for parte in _em_linhas(evento, planta)]
-            linhas.append(Rotulo(estado, "branco", "envelope"))
-            peca = caixa(
-                "cheio", self._tom(evento), largura, 50 if planta == LARGO else 57, *linhas
-            )
-            yield peca.em(centro, f"{setor}.evento", entrada=entrada)
-        elif historia.passos("ack", de=setor):
-            linhas = [Rotulo("ack", "forte", "certo"), Rotulo("o evento saiu")]
-            yield caixa("", "cinza", largura, 44, *linhas).em(centro, f"{setor}.ack")
-
-    def _os_que_sairam(self, historia: Historia, setor: str, planta: Planta) -> Iterator[Peca]:
-        """Devolve o nome de cada evento que teve ack. Se ele veio duas vezes, isso também fica."""
-        acks = [n for n, p in enumerate(historia.passos()) if (p.de, p.tipo) == (setor, "ack")]
-        entregas = _entregas(historia.ate(max(acks, default=0)), setor)
-        if len(entregas) > 2:
-            raise ValueError(f"na seta de {setor.capitalize()} só cabem duas entregas")
-        classes = "" if planta == LARGO else "miudo"
-        for posicao, evento in enumerate(entregas):
-            repetido = evento in entregas[:posicao]
-            partes = ["2ª entrega"] if repetido else _em_linhas(evento, planta)
-            linhas = [Rotulo(parte, classes) for parte in partes]
-            largura, altura = max(linha.largura for linha in linhas) + 10, 12 + 10 * len(linhas)
-            peca = caixa("vazado", self._tom(evento), largura, altura, *linhas, entrelinha=14)
-            centro = _fila(setor, planta).base.mais(y=22 + 35 * posicao)
-            yield peca.em(centro, f"{setor}.{'repetido' if repetido else 'recebido'}", FRENTE)
-
-    def _no_banco(self, historia: Historia, setor: str, planta: Planta) -> Iterator[Peca]:
-        mudancas = historia.mudancas(setor)
+    def _conteudo(self, setor: str) -> Iterator[Peca]:
+        mudancas, anotacao = self.historia.mudancas(setor), self._anotacao(setor)
         for posicao, mudanca in enumerate(mudancas):
-            nome = "compensacao" if mudanca.devolve else "cartao"
-            nome = "fim" if (setor, posicao) == ("pedidos", 1) else nome
-            yield no_banco(cartao_gravado(mudanca, planta), posicao, setor, nome, planta)
-        anotacao = _anotacao(historia, setor, planta) if setor in self.anotam else None
+            nome = "segundo" if posicao else "cartao"
+            yield self.no_banco(self.gravado(mudanca), setor, nome, posicao)
         if anotacao:
-            yield no_banco(anotacao, len(mudancas), setor, "anotacao", planta)
-        if setor == "estoque" and not (anotacao and planta == LARGO):
-            yield rodape_de_estoque(historia, planta)
+            yield self.no_banco(anotacao, setor, "anotacao", len(mudancas))
+        if setor == "estoque" and not (anotacao and self.largo):
+            prateleira = self.historia.em_unidades(self.historia.na_prateleira())
+            yield self.rodape(setor, f"há {prateleira}")
+
+    def _anotacao(self, setor: str) -> Peca | None:
+        """Todos anotam, mas o palco só mostra a anotação de quem cai. Em Pedidos, não caberia."""
+        if setor == "pedidos" or not self.inteira.passos("queda", de=setor):
+            return None
+        respostas = self.historia.linhas(setor, "respostas")
+        if not respostas:
+            faltou = self.historia.fora_do_ar(setor) and self.historia.mudancas(setor)
+            return self.cartao("tracejado", "vermelho", "nenhuma", "anotação") if faltou else None
+        if not self.largo:
+            return self.cartao("claro", "agua", "anotação", "da resposta")
+        causa, resposta = (respostas[-1][campo].partition(":")[2] for campo in ("causa", "evento"))
+        linhas = [Rotulo("já tratei o evento"), Rotulo(causa, "forte"), Rotulo("e a resposta é")]
+        return self.ficha("claro", "agua", 70, *linhas, Rotulo(resposta, "forte"))
 
 
-def _rabbitmq(planta: Planta) -> Iterator[Peca]:
-    topo, base = 32, _fila("pedidos", planta).base.y + 5
-    faixa = caixa("faixa", "agua", planta.largura - 4, base - topo, raio=12)
-    faixa = faixa.em(Ponto(planta.largura / 2, (topo + base) / 2), camada=FUNDO)
-    yield faixa
-    yield selo("agua", "RabbitMQ").em(faixa.topo.mais(y=-4), "rabbitmq", FRENTE)
-
-
-def _fila(setor: str, planta: Planta) -> Peca:
-    topo, altura = (48, 38) if planta == MINIATURA else (54, 86)
-    fila = caixa("bandeja", "agua", planta.coluna, altura)
-    nome = Rotulo(f"fila de {setor.capitalize()}" if planta == LARGO else "fila")
-    y = 0 if planta == MINIATURA else 12 - altura / 2
-    fila = fila._replace(svg=fila.svg + no_tom("agua", nome.svg(y=y)))
-    return fila.em(Ponto(planta.setor(setor).centro.x, topo + altura / 2), f"{setor}.fila", FUNDO)
-
-
-def _publicacoes(historia: Historia, planta: Planta) -> Iterator[Peca]:
-    """Devolve uma seta para cada evento publicado. Quando a saga volta, as da ida desbotam."""
-    passos = [passo for passo in historia.passos("evento", "evento-de-volta") if passo.para]
-    ida = "palido" if historia.passos("evento-de-volta") else "agua"
-    tons = {(p.de, p.para): "roxo" if p.tipo == "evento-de-volta" else ida for p in passos}
-    for (de, para), tom in tons.items():
-        setor, fila = planta.setor(de), _fila(para, planta)
-        sentido = 1 if SETORES.index(para) > SETORES.index(de) else -1
-        afastamento = sentido * (planta.coluna / 2 - 10)
-        if (de, para) in pairwise(SETORES) or (para, de) in pairwise(SETORES):
-            saida, ponta = setor.topo.mais(afastamento), fila.base.mais(-afastamento)
-            caminho = f"M{saida}C{saida.mais(y=-40)} {ponta.mais(y=50)} {ponta.mais(y=9)}"
-            yield seta(tom, caminho, ponta, sentido=-1)
-        else:  # dá a volta pela direita e por cima das filas
-            saida, ponta = setor.topo.mais(-afastamento), fila.topo.mais(y=4)
-            canto = Ponto(planta.largura - 6, fila.topo.y - 9)
-            caminho = (
-                f"M{saida}C{saida.mais(y=-40)} {canto.x} {saida.y - 30} {canto.x} {fila.base.y}"
-            )
-            caminho += f"V{canto.y + 10}q0-10-10-10H{ponta.x + 5}q-5 0-5 5"
-            yield seta(tom, caminho, ponta, sentido=1)
-
-
-def _entrega(historia: Historia, setor: str, planta: Planta) -> Peca:
-    """Devolve a seta da fila até o setor, que fica acesa enquanto ele trata um evento."""
-    tratando = historia.ultimo("ack", "queda", *ENTREGAS, de=setor) in ENTREGAS
-    ponta = planta.setor(setor).topo
-    caminho = f"M{_fila(setor, planta).base}L{ponta.mais(y=-9)}"
-    return seta("agua" if tratando else "palido", caminho, ponta, sentido=1)
-
-
-def _entregas(historia: Historia, setor: str) -> list[str]:
+def _recebidos(historia: Historia, setor: str) -> list[str]:
     """Devolve o tipo de cada evento que o setor recebeu, com as repetições."""
-    return [
-        evento_na_fila(registro.retrato, setor)
-        for registro in historia.registros
-        if registro.passo.de == setor and registro.passo.tipo in ENTREGAS
-    ]
-
-
-def _em_linhas(evento: str, planta: Planta) -> list[str]:
-    """No palco estreito, o nome de um evento se quebra depois do ponto."""
-    return [evento] if planta == LARGO else evento.replace(".", ". ").split()
-
-
-def _anotacao(historia: Historia, setor: str, planta: Planta) -> Peca | None:
-    """Devolve a resposta que o setor anotou ou, se ele gravou e caiu sem anotar, a falta dela."""
-    respostas = historia.linhas(setor, "respostas")
-    if not respostas:
-        faltou = historia.fora_do_ar(setor) and historia.mudancas(setor)
-        return cartao("tracejado", "vermelho", "nenhuma", "anotação", planta) if faltou else None
-    if planta != LARGO:
-        return cartao("claro", "agua", "anotação", "da resposta", planta)
-    causa, resposta = (respostas[-1][coluna].partition(":")[2] for coluna in ("causa", "evento"))
-    linhas = [Rotulo("já tratei o evento"), Rotulo(causa, "forte")]
-    linhas += [Rotulo("e a resposta é"), Rotulo(resposta, "forte")]
-    return caixa("claro", "agua", planta.coluna - 14, 70, *linhas, entrelinha=16)
+    entregas = [r for r in historia.registros if r.passo.de == setor and r.passo.tipo in ENTREGAS]
+    return [evento_na_fila(registro.retrato, setor) for registro in entregas]

@@ -6,48 +6,41 @@ from contextlib import contextmanager
 from typing import NamedTuple
 
 from capitulos import AMBOS, ATE_PARAR, Capitulo, Legenda
+from historia import rodar
 from lados import Lado
-from palco import ESTREITO, LARGO, Palco, Planta
+from palco import ESTREITO, LARGO, MINIATURA, Palco, Vista
 from palco_2pc import Palco2PC
 from palco_saga import PalcoDaSaga
 from pecas import Peca
-from placar import COLUNA, TIRA, Formato, placar_de
+from placar import COLUNA, TIRA, Placar
 from prateleira import Prateleira
 from simulacao.loja_2pc import Loja2PC
 
 ACENDE = re.compile(r"\[(.+?)\]\((.+?)\)", re.S)  # [um trecho da legenda](os nomes das peças)
-Vista = Planta | Formato
-VISTAS: list[Vista] = [LARGO, ESTREITO, COLUNA, TIRA]
 
 
 class Filmagem:
-    """Tudo o que há para ver de um lado. Levanta ValueError se nenhum palco sabe desenhá-lo."""
+    """Tudo o que há para ver de um lado. Levanta ValueError se o palco não sabe desenhá-lo."""
 
     def __init__(self, lado: Lado):
         self.lado = lado
-        self.palco = _palco_para(lado)
-        self.historia = self.palco.historia
+        self.historia = rodar(lado)
+        palco: type[Palco] = Palco2PC if isinstance(lado.loja, Loja2PC) else PalcoDaSaga
+        palco = Prateleira if len(lado.loja.pedidos) > 1 else palco
         passos = range(len(self.historia.registros) + 1)
-        self.placares = [placar_de(lado.titulo, self.historia, passo) for passo in passos]
+        self.miniatura = palco(self.historia, 0, MINIATURA).pecas()
+        self.placares = [Placar(self.historia, passo) for passo in passos]
         self.cenas: dict[Vista, list[list[Peca]]] = {}  # as peças de cada passo
-        for planta in (LARGO, ESTREITO):
-            self.cenas[planta] = [self.palco.cena(passo, planta) for passo in passos]
-        for formato in (COLUNA, TIRA):
-            self.cenas[formato] = [list(placar.desenhar(formato)) for placar in self.placares]
+        for vista in (LARGO, ESTREITO):
+            self.cenas[vista] = [palco(self.historia, passo, vista).pecas() for passo in passos]
+        for vista in (COLUNA, TIRA):
+            self.cenas[vista] = [list(placar.desenhar(vista)) for placar in self.placares]
 
     def quadros(self, de: int, ate: int) -> list[int]:
         """Devolve estes dois passos e, dos que ficam entre eles, os que mudam algo na tela."""
-        meio = [passo for passo in range(de + 1, ate) if self._mudou(passo)]
+        filmes = self.cenas.values()
+        meio = [n for n in range(de + 1, ate) if any(cenas[n] != cenas[n - 1] for cenas in filmes)]
         return [de, *meio, ate] if de < ate else [ate]
-
-    def _mudou(self, passo: int) -> bool:
-        return any(cenas[passo] != cenas[passo - 1] for cenas in self.cenas.values())
-
-
-def _palco_para(lado: Lado) -> Palco:
-    if len(lado.loja.pedidos) > 1:
-        return Prateleira(lado)
-    return Palco2PC(lado) if isinstance(lado.loja, Loja2PC) else PalcoDaSaga(lado)
 
 
 class Trecho(NamedTuple):
@@ -61,11 +54,7 @@ class Trecho(NamedTuple):
     def acesas(self, vista: Vista) -> list[Peca]:
         """Devolve as peças que a legenda acende."""
         pecas = self.filmagem.cenas[vista][self.quadros[-1]]
-        return [peca for peca in pecas if any(_se_chama(peca, nome) for nome in self.nomes)]
-
-
-def _se_chama(peca: Peca, nome: str) -> bool:
-    return nome in (peca.nome, peca.nome.partition(".")[2])
+        return [peca for peca in pecas if {peca.nome, peca.nome.split(".")[-1]} & {*self.nomes}]
 
 
 class Parada(NamedTuple):
@@ -150,4 +139,4 @@ def _acender(legenda: str, trechos: list[Trecho]) -> Parada:
 
 
 def _tem_a_peca(trecho: Trecho, nome: str) -> bool:
-    return trecho.em_cena and any(trecho._replace(nomes=[nome]).acesas(v) for v in VISTAS)
+    return trecho.em_cena and any(map(trecho._replace(nomes=[nome]).acesas, trecho.filmagem.cenas))

@@ -1,23 +1,24 @@
 """As peças de que um palco é feito. As medidas são unidades do viewBox, em que a letra tem 16.
 
 Uma peça nasce com o centro em (0, 0), e `em` a leva para o lugar dela, que costuma ser uma âncora
-de outra peça: selo(...).em(programa.base). As formas e os tons são classes de estilo.css.
+de outra peça: selo(...).em(programa.base()). As formas e os tons são classes de estilo.css.
 """
 
-import html
 from functools import cache
+from html import escape
 from typing import NamedTuple
 
 FUNDO, MEIO, FRENTE = range(3)  # as camadas
-ICONE = 18  # o lado de um ícone
 LETRAS = {"miudo": 14, "grande": 18, "titulo": 20}  # o tamanho da letra de cada classe
+EM_ARIAL = dict.fromkeys("iíjlftrI .,:!", 28) | {"m": 83, "M": 83}  # larguras, em % da altura
+ICONE = 18  # o lado de um ícone
 
 
 class Ponto(NamedTuple):
     """Um lugar do palco. O y cresce para baixo."""
 
-    x: float
-    y: float
+    x: float = 0
+    y: float = 0
 
     def mais(self, x: float = 0, y: float = 0) -> "Ponto":
         """Devolve o ponto que fica a esta distância."""
@@ -27,6 +28,9 @@ class Ponto(NamedTuple):
         return f"{self.x:g} {self.y:g}"
 
 
+CENTRO = Ponto()
+
+
 class Peca(NamedTuple):
     """Um desenho e o lugar dele. Duas peças iguais em passos seguidos são a mesma, que ficou."""
 
@@ -34,7 +38,7 @@ class Peca(NamedTuple):
     largura: float = 0
     altura: float = 0
     raio: float = 8  # dos cantos
-    centro: Ponto = Ponto(0, 0)
+    centro: Ponto = CENTRO
     nome: str = ""  # como uma legenda a acende: "estoque.trava", ou só "trava"
     camada: int = MEIO
     entrada: str = ""  # "sobe" ou "desce", se ela entra em cena andando
@@ -43,25 +47,21 @@ class Peca(NamedTuple):
         """Devolve a peça com o centro neste ponto."""
         return self._replace(centro=centro, nome=nome, camada=camada, entrada=entrada)
 
-    @property
-    def topo(self) -> Ponto:
-        """O meio da borda de cima."""
-        return self.centro.mais(y=-self.altura / 2)
+    def com(self, tom: str, svg: str) -> "Peca":
+        """Devolve a peça com mais um desenho por cima."""
+        return self._replace(svg=self.svg + no_tom(tom, svg))
 
-    @property
-    def base(self) -> Ponto:
-        """O meio da borda de baixo."""
-        return self.centro.mais(y=self.altura / 2)
+    def topo(self, abaixo: float = 0) -> Ponto:
+        """Devolve o meio da borda de cima, ou um ponto abaixo dele."""
+        return self.centro.mais(y=abaixo - self.altura / 2)
 
-    @property
-    def esquerda(self) -> Ponto:
-        """O meio da borda esquerda."""
-        return self.centro.mais(x=-self.largura / 2)
+    def base(self, abaixo: float = 0) -> Ponto:
+        """Devolve o meio da borda de baixo, ou um ponto abaixo dele."""
+        return self.centro.mais(y=abaixo + self.altura / 2)
 
-    @property
-    def direita(self) -> Ponto:
-        """O meio da borda direita."""
-        return self.centro.mais(x=self.largura / 2)
+    def borda(self, lado: int) -> Ponto:
+        """Devolve o meio da borda esquerda (lado −1) ou da direita (lado 1)."""
+        return self.centro.mais(x=lado * self.largura / 2)
 
 
 class Rotulo(NamedTuple):
@@ -74,114 +74,89 @@ class Rotulo(NamedTuple):
 
     @property
     def largura(self) -> int:
-        """Uma estimativa para a fonte Arial, porque o SVG não mede nem quebra um texto."""
-        classes = self.classes.split()
-        letra = next((LETRAS[classe] for classe in classes if classe in LETRAS), 16)
-        peso = 1.07 if "forte" in classes else 1
-        texto = round(sum(map(_centesimos, self.texto)) * letra * peso / 100)
-        return texto + (ICONE + 5 * bool(self.texto) if self.icone else 0)
+        """É uma estimativa, porque o SVG não mede nem quebra um texto."""
+        letra = next((LETRAS[classe] for classe in self.classes.split() if classe in LETRAS), 16)
+        peso = 1.07 if "forte" in self.classes else 1
+        letras = sum(EM_ARIAL.get(c, 70 if c.isupper() else 55) for c in self.texto)
+        return round(letras * letra * peso / 100) + (ICONE + 5 if self.icone else 0)
 
     def svg(self, x: float = 0, y: float = 0) -> str:
         """Devolve o rótulo com o centro neste ponto ou, com a classe `comeca`, com o começo."""
-        comeca = "comeca" in self.classes
-        svg = ""
+        sinal = ""
         if self.icone:
-            centro = Ponto(x + ICONE / 2 - (0 if comeca else self.largura / 2), y)
-            svg = icone(self.icone, centro, classes=self.tom_do_icone or self.classes)
-            x += (ICONE + 5) / (1 if comeca else 2)
-        if self.texto:
-            atributos = atributos_de(x=x, y=y + 5.5, classes=self.classes)
-            svg += f"<text{atributos}>{html.escape(self.texto)}</text>"
-        return svg
+            centro = Ponto(x + (ICONE - self.largura) / 2, y)
+            sinal = icone(self.icone, self.tom_do_icone or self.classes, centro)
+            x += (ICONE + 5) / 2
+        return f"{sinal}<text{atributos(self.classes, x=x, y=y + 5.5)}>{escape(self.texto)}</text>"
 
 
-def _centesimos(letra: str) -> int:
-    """Devolve a largura da letra, em centésimos da altura dela."""
-    if letra in "iíjlftrI .,:!":
-        return 28
-    if letra in "mM":
-        return 83
-    return 70 if letra.isupper() else 55
-
-
-def atributos_de(classes: str = "", **medidas: float) -> str:
-    """Devolve atributos de SVG, como ' class="fio" x=3'. O que é zero ou vazio fica de fora.
-
-    São milhares, e sem as aspas, que o HTML dispensa, a página fica bem menor.
-    """
+def atributos(classes: str = "", **medidas: float) -> str:
+    """Devolve atributos como ' class="fio" x=3'. Sem zeros e sem aspas, a página fica bem menor."""
     texto = "".join(f" {nome}={round(valor, 1):g}" for nome, valor in medidas.items() if valor)
     return f' class="{classes}"{texto}' if classes else texto
 
 
-def icone(nome: str, centro: Ponto, lado: float = ICONE, classes: str = "") -> str:
+def icone(nome: str, classes: str, centro: Ponto = CENTRO, lado: float = ICONE) -> str:
     """Devolve o SVG de um dos ícones de modelo.html."""
     x, y = centro.mais(-lado / 2, -lado / 2)
-    atributos = atributos_de(f"icone {classes}".strip(), x=x, y=y, width=lado, height=lado)
-    return f'<use href="#i-{nome}"{atributos} />'
+    medidas = atributos(f"icone {classes}", x=x, y=y, width=lado, height=lado)
+    return f'<use href="#i-{nome}"{medidas} />'
 
 
 def retangulo(forma: str, largura: float, altura: float, raio: float, x: float = 0) -> str:
     """Devolve o SVG de um retângulo com o centro em (x, 0)."""
     x, y = x - largura / 2, -altura / 2
-    return f"<rect{atributos_de(forma, x=x, y=y, width=largura, height=altura, rx=raio)} />"
+    return f"<rect{atributos(forma, x=x, y=y, width=largura, height=altura, rx=raio)} />"
 
 
-def no_tom(tom: str, *svg: str) -> str:
-    """Junta desenhos num grupo, de que eles herdam a cor."""
-    return f'<g class="{tom}">{"".join(svg)}</g>'
+def no_tom(tom: str, svg: str) -> str:
+    """Põe desenhos num grupo, de que eles herdam a cor."""
+    return f'<g class="{tom}">{svg}</g>'
 
 
 @cache
-def caixa(
-    forma: str,
-    tom: str,
-    largura: float,
-    altura: float,
-    *rotulos: Rotulo,
-    raio: float = 8,
-    entrelinha: float = 18,
-) -> Peca:
+def caixa(forma: str, tom: str, largura: float, altura: float, *linhas: Rotulo) -> Peca:
     """Devolve um retângulo com estas linhas no meio. Levanta ValueError se uma delas não cabe."""
-    svg = [retangulo(forma, largura, altura, raio)] if forma else []
-    for linha, rotulo in enumerate(rotulos):
-        if rotulo.largura > largura - 4:
-            raise ValueError(f"{rotulo.texto!r} não cabe numa peça de largura {largura:g}")
-        svg.append(rotulo.svg(y=(linha - (len(rotulos) - 1) / 2) * entrelinha))
-    return Peca(no_tom(tom, *svg), largura, altura, raio)
+    raio = altura / 2 if altura <= 26 else 8  # uma caixa baixa é uma pílula
+    svg = retangulo(forma, largura, altura, raio)
+    for numero, linha in enumerate(linhas):
+        if linha.largura > largura - 4:
+            raise ValueError(f"{linha.texto!r} não cabe numa peça de largura {largura:g}")
+        entrelinha = min(18, (altura - 4) / len(linhas))
+        svg += linha.svg(y=(numero - (len(linhas) - 1) / 2) * entrelinha)
+    return Peca(no_tom(tom, svg), largura, altura, raio)
 
 
-def pilula(forma: str, tom: str, rotulo: Rotulo, altura: float = 22) -> Peca:
+def pilula(forma: str, tom: str, rotulo: Rotulo, altura: float = 24) -> Peca:
     """Devolve uma caixa de pontas redondas, do tamanho do rótulo."""
-    return caixa(forma, tom, rotulo.largura + 18, altura, rotulo, raio=altura / 2)
+    return caixa(forma, tom, rotulo.largura + 20, altura, rotulo)
 
 
 def selo(tom: str, texto: str, icone: str = "") -> Peca:
     """Devolve a pílula de cor cheia que diz como alguém está."""
-    return pilula("selo", tom, Rotulo(texto, "forte contraste", icone), altura=24)
+    return pilula("selo", tom, Rotulo(texto, "forte contraste", icone))
 
 
 @cache
-def cilindro(forma: str, largura: float, altura: float, tampa: str) -> Peca:
+def cilindro(forma: str, tom: str, largura: float, altura: float, tampa: str) -> Peca:
     """Devolve um banco de dados, ou o log, com um nome na tampa."""
-    meia, y = largura / 2, altura / 2 - 10
-    caminho = f"M{Ponto(-meia, -y)}V{y:g}A{meia:g} 10 0 0 0 {Ponto(meia, y)}V{-y:g}"
-    corpo = f'<path class="{forma}" d="{caminho}"/>'
-    elipse = f"<ellipse{atributos_de(f'{forma} tampa', cy=-y, rx=meia, ry=10)} />"
-    return Peca(corpo + elipse + Rotulo(tampa, "terra").svg(y=-y - 1), largura, altura)
+    x, y = largura / 2, altura / 2 - 10
+    svg = f'<path class="{forma}" d="M{Ponto(-x, -y)}V{y:g}A{x:g} 10 0 0 0 {Ponto(x, y)}V{-y:g}"/>'
+    svg += f"<ellipse{atributos(f'{forma} tampa', cy=-y, rx=x, ry=10)} />"
+    return Peca(no_tom(tom, svg + Rotulo(tampa).svg(y=-y - 1)), largura, altura)
 
 
-def fio(caminho: str) -> Peca:
-    """Devolve uma linha cinza, atrás de tudo. caminho: o atributo `d` do SVG."""
-    return Peca(f'<path class="fio" d="{caminho}"/>', camada=FUNDO)
+def fio(caminho: str, forma: str = "fio") -> Peca:
+    """Devolve uma linha, atrás de tudo. caminho: o atributo `d` do SVG."""
+    return Peca(f'<path class="{forma}" d="{caminho}"/>', camada=FUNDO)
 
 
 def seta(tom: str, caminho: str, ponta: Ponto, sentido: int) -> Peca:
     """Devolve um caminho com uma ponta de 10 unidades. sentido: 1 para baixo, −1 para cima."""
     triangulo = f'<path class="cheio" d="M{ponta}l-6 {-10 * sentido}h12z"/>'
-    return Peca(no_tom(tom, f'<path class="seta" d="{caminho}"/>', triangulo))
+    return Peca(no_tom(tom, fio(caminho, "seta").svg + triangulo))
 
 
 def anel(peca: Peca) -> Peca:
     """Devolve o contorno azul de uma peça que a legenda acende."""
-    svg = retangulo("anel", peca.largura + 4, peca.altura + 4, peca.raio + 2)
-    return Peca(svg).em(peca.centro)
+    return Peca(retangulo("anel", peca.largura + 4, peca.altura + 4, peca.raio + 2)).em(peca.centro)

@@ -5,38 +5,19 @@ from typing import NamedTuple
 
 from comum.terminal import reais
 from historia import Historia, estados
+from palco import Vista
 from pecas import Peca, Ponto, Rotulo, caixa, icone
-from simulacao.narrador import Retrato
 
-
-class Formato(NamedTuple):
-    """As medidas de um placar. O nome é a classe dele em estilo.css."""
-
-    nome: str
-    largura: int
-    altura: int
-
-
-COLUNA = Formato("placar", 212, 218)  # ao lado do palco largo
-TIRA = Formato("tira", 588, 44)  # embaixo do estreito
-
-
-class Veredito(NamedTuple):
-    """Como a compra está."""
-
-    texto: str
-    tom: str
-    icone: str = ""
-
-
-A_SEGUIR = Veredito("A seguir", "nevoa")
-EM_ANDAMENTO = Veredito("Em andamento", "nevoa")
-VENDA_FEITA = Veredito("Venda feita", "verde", "certo")
-SEM_VENDA = Veredito("Sem venda", "cinza")
-PROBLEMAS = {
-    "no-meio": Veredito("Parou no meio", "ouro", "pausa"),
-    "atrapalhou": Veredito("Faltou isolamento", "vermelho"),
-    "errado": Veredito("Deu errado", "vermelho", "errado"),
+COLUNA = Vista("placar", 212, 218)  # ao lado do palco largo
+TIRA = Vista("tira", 588, 44)  # embaixo do estreito
+VEREDITOS = {  # o tom do selo, e o que está escrito nele
+    "a-seguir": ("nevoa", Rotulo("A seguir")),
+    "andando": ("nevoa", Rotulo("Em andamento")),
+    "vendido": ("verde", Rotulo("Venda feita", icone="certo")),
+    "sem-venda": ("cinza", Rotulo("Sem venda")),
+    "no-meio": ("ouro", Rotulo("Parou no meio", icone="pausa")),
+    "atrapalhou": ("vermelho", Rotulo("Faltou isolamento")),
+    "errado": ("vermelho", Rotulo("Deu errado", icone="errado")),
 }
 
 
@@ -48,73 +29,53 @@ class Conta(NamedTuple):
     icone: str
 
 
-class Placar(NamedTuple):
-    """O placar depois de um passo."""
+class Placar:
+    """O placar de uma história depois de um passo."""
 
-    titulo: str
-    veredito: Veredito
-    contas: list[Conta]
+    def __init__(self, inteira: Historia, passo: int):
+        self.titulo = inteira.titulo
+        self.tom, self.veredito = VEREDITOS[_veredito(inteira, passo) if passo else "a-seguir"]
+        self.contas = list(_contas(inteira.ate(passo))) if passo else []
 
-    def por_extenso(self) -> str:
-        """Devolve o que um leitor de tela diz."""
+    def __str__(self) -> str:
+        """É o que um leitor de tela diz."""
         contas = "".join(f"; {conta.nome} {conta.valor}" for conta in self.contas)
         return f"{self.titulo}: {self.veredito.texto}{contas}."
 
-    def desenhar(self, formato: Formato) -> Iterator[Peca]:
+    def desenhar(self, vista: Vista) -> Iterator[Peca]:
         """Devolve as peças, uma embaixo da outra ou, na tira, uma ao lado da outra."""
-        texto, tom, sinal = self.veredito
-        veredito = caixa("selo", tom, 182, 30, Rotulo(texto, "forte contraste", sinal))
-        if formato == COLUNA:
+        selo = caixa("selo", self.tom, 182, 30, self.veredito._replace(classes="forte contraste"))
+        yield selo.em(Ponto(106, 56 if vista == COLUNA else 21), "veredito")
+        lugares = [Ponto(x, 21) for x in (214, 392, 510)]
+        if vista == COLUNA:
             yield Peca(Rotulo(self.titulo, "forte comeca").svg()).em(Ponto(15, 22))
-            yield veredito.em(Ponto(106, 56), "veredito")
             lugares = [Ponto(44, y) for y in (102, 145, 188)]
-        else:
-            yield veredito.em(Ponto(103, 21), "veredito")
-            lugares = [Ponto(x, 21) for x in (212, 390, 510)]
         for conta, lugar in zip(self.contas, lugares):
             svg = Rotulo(conta.nome, "cinza comeca").svg(y=-9)
             svg += Rotulo(conta.valor, "forte comeca").svg(y=9)
-            if formato == COLUNA:
-                svg += icone(conta.icone, Ponto(-18, 0), 20, "cinza")
+            svg += icone(conta.icone, "cinza", Ponto(-18, 0), lado=20) if vista == COLUNA else ""
             yield Peca(svg).em(lugar)
 
 
-def placar_de(titulo: str, inteira: Historia, passo: int) -> Placar:
-    """Devolve o placar de uma história depois deste passo."""
-    if passo == 0:
-        return Placar(titulo, A_SEGUIR, [])
-    return Placar(titulo, _veredito(inteira, passo), list(_contas(inteira.ate(passo))))
-
-
-def _veredito(inteira: Historia, passo: int) -> Veredito:
+def _veredito(inteira: Historia, passo: int) -> str:
     """Uma venda feita continua feita, mesmo que um evento repetido ainda ande pelas filas."""
-    registro, fim = inteira.registros[passo - 1], inteira.registros[-1]
-    if registro.desfecho in PROBLEMAS:
-        return PROBLEMAS[registro.desfecho]
-    ja_acabou = fim.desfecho == "bem" and _terminou_igual(registro.retrato, fim.retrato)
-    if registro.desfecho == "bem" or ja_acabou:
-        return VENDA_FEITA if registro.retrato.pacotes else SEM_VENDA
-    return EM_ANDAMENTO
-
-
-def _terminou_igual(agora: Retrato, fim: Retrato) -> bool:
-    em_aberto = any(raia.promessas or raia.provisorio for raia in agora.raias.values())
-    return not em_aberto and estados(agora) == estados(fim)
+    agora, fim = inteira.registros[passo - 1], inteira.registros[-1]
+    em_aberto = any(raia.promessas or raia.provisorio for raia in agora.retrato.raias.values())
+    ja_acabou = not em_aberto and estados(agora.retrato) == estados(fim.retrato)
+    if agora.desfecho == "bem" or (ja_acabou and fim.desfecho == "bem"):
+        return "vendido" if agora.retrato.pacotes else "sem-venda"
+    return agora.desfecho or "andando"
 
 
 def _contas(historia: Historia) -> Iterator[Conta]:
     """Com dois clientes, a segunda cobrança toma o lugar do estoque, que a prateleira já mostra."""
-    clientes = sorted({pedido["cliente"] for pedido in historia.pedidos.values()})
-    for cliente in clientes:
+    for cliente in sorted(map(historia.cliente, historia.pedidos)):
         pagos = [retrato.pagaram.get(cliente, 0) for retrato in historia.gravados("pagamentos")]
-        if pagos[-1]:
-            valor = reais(pagos[-1])
-        else:
-            valor = f"{reais(max(pagos))}, devolvidos" if any(pagos) else "nada"
+        sem_pagar = f"{reais(max(pagos))}, devolvidos" if any(pagos) else "nada"
+        valor = reais(pagos[-1]) if pagos[-1] else sem_pagar
         yield Conta(f"{cliente.capitalize()} pagou", valor, "pagamentos")
-    if len(clientes) == 1:
-        sairam = sum(historia.gravados("estoque")[-1].sairam.values())
-        yield Conta(
-            "estoque", f"−{historia.em_unidades(sairam)}" if sairam else "intacto", "estoque"
-        )
+    if len(historia.pedidos) == 1:
+        sairam = historia.ate(0).na_prateleira() - historia.na_prateleira()
+        valor = f"−{historia.em_unidades(sairam)}" if sairam else "intacto"
+        yield Conta("estoque", valor, "estoque")
     yield Conta("pacotes", str(historia.gravados("envio")[-1].pacotes), "envio")

@@ -3,15 +3,12 @@
 from collections.abc import Iterator
 from math import ceil
 
-from comum.raias import Passo
 from historia import Historia
-from lados import Lado
-from palco import LARGO, MINIATURA, Palco, Planta
-from pecas import FRENTE, FUNDO, Peca, Ponto, Rotulo, caixa, icone, no_tom, retangulo, selo
+from palco import MINIATURA, Palco
+from pecas import FRENTE, FUNDO, Peca, Ponto, Rotulo, caixa, fio, icone, pilula, selo
 
-CLIENTES = ["ana", "carla"]  # cada uma tem um tom em estilo.css e uma ponta da prateleira
+LADOS = {"ana": -1, "carla": 1}  # cada cliente tem uma ponta da prateleira e um tom em estilo.css
 PRODUTOS = ["caneca", "notebook"]  # cada um tem um ícone em modelo.html
-MAX_FATOS = 6
 
 
 class Prateleira(Palco):
@@ -21,136 +18,117 @@ class Prateleira(Palco):
     TIPOS = {"pergunta", "sim", "espera", "log", "aviso", "feito", "recusa", "problema"}
     TIPOS |= {"evento", "evento-de-volta", "recebe", "trabalho", "compensacao", "ack"}
 
-    def __init__(self, lado: Lado):
-        super().__init__(lado)
-        pedidos = self.historia.pedidos
-        self.ids = {pedido["cliente"]: id for id, pedido in pedidos.items()}
-        self.pedem = {p["cliente"]: p["itens"][0]["quantidade"] for p in pedidos.values()}
-        if sorted(self.ids) != CLIENTES or self.historia.produto not in PRODUTOS:
-            raise ValueError(f"a prateleira só desenha {CLIENTES}, com um de {PRODUTOS}")
-
-    def desenhar(self, historia: Historia, planta: Planta) -> Iterator[Peca]:
-        """Devolve as peças, de cima para baixo."""
-        altura = 112 if planta == MINIATURA else 148
-        movel = caixa("banco", "terra", planta.largura - 24, altura)
-        movel = movel.em(
-            Ponto(planta.largura / 2, altura / 2 + (100 if planta == MINIATURA else 114)),
-            "prateleira",
-            FUNDO,
-        )
+    def desenhar(self) -> Iterator[Peca]:
+        """Tudo fica em volta do móvel."""
+        clientes = {self.inteira.cliente(id) for id in self.inteira.pedidos}
+        if clientes != LADOS.keys() or self.inteira.produto not in PRODUTOS:
+            raise ValueError(f"a prateleira só desenha {list(LADOS)}, com um de {PRODUTOS}")
+        y, altura = (156, 112) if self.vista == MINIATURA else (188, 148)
+        movel = caixa("banco", "terra", self.vista.largura - 24, altura)
+        movel = movel.em(Ponto(self.meio, y), "prateleira", FUNDO)
         yield movel
-        for cliente in CLIENTES:
-            yield from self._cliente(historia, cliente, planta)
-        yield from _letreiro(historia, movel)
-        yield from self._produtos(historia, movel)
-        yield from self._fatos(historia, movel)
+        for id in self.inteira.pedidos:
+            yield from self._cliente(id)
+        yield from self._letreiro(movel)
+        yield from self._produtos(movel)
+        yield from self._fatos(movel)
 
-    def _levou(self, historia: Historia, cliente: str) -> int:
-        """Devolve quantas unidades saíram da prateleira para este cliente."""
-        reservas = historia.linhas("estoque", "reservas")
-        return sum(r["quantidade"] for r in reservas if r["pedido"] == self.ids[cliente])
-
-    def _prometidas(self, historia: Historia, cliente: str) -> int:
-        tem_promessa = self.ids[cliente] in historia.agora.raias["estoque"].promessas
-        return self.pedem[cliente] if tem_promessa else 0
-
-    def _cliente(self, historia: Historia, cliente: str, planta: Planta) -> Iterator[Peca]:
-        pede = f"{cliente.capitalize()} pede {historia.em_unidades(self.pedem[cliente])}"
-        rotulo = Rotulo(pede, "forte grande" if planta == LARGO else "forte")
-        peca = caixa("claro", cliente, planta.largura / 2 - 22, 46, rotulo, raio=12)
-        pessoa = icone("pessoa", Ponto(-rotulo.largura / 2 - 22, 0), 28, cliente)
-        peca = peca._replace(svg=peca.svg + pessoa)
-        x = planta.largura / 2 + (peca.largura / 2 + 10) * (1 if CLIENTES.index(cliente) else -1)
-        peca = peca.em(Ponto(x, 60))
+    def _cliente(self, id: str) -> Iterator[Peca]:
+        cliente = self.inteira.cliente(id)
+        pede = f"{cliente.capitalize()} pede {self.inteira.em_unidades(self.inteira.pede(id))}"
+        rotulo = Rotulo(pede, "forte grande" if self.largo else "forte")
+        pessoa = icone("pessoa", cliente, Ponto(-rotulo.largura / 2 - 4, 0), lado=28)
+        peca = caixa("claro", cliente, self.meio - 22, 46).com(cliente, pessoa + rotulo.svg(x=18))
+        peca = peca.em(Ponto(self.meio + LADOS[cliente] * (peca.largura / 2 + 10), 60))
         yield peca
-        if estado := self._selo_de(historia, cliente):
-            yield estado.em(peca.base.mais(y=5), f"{cliente}.selo", FRENTE)
+        if estado := self._selo_de(id, cliente):
+            yield estado.em(peca.base(5), f"{cliente}.selo", FRENTE)
 
-    def _selo_de(self, historia: Historia, cliente: str) -> Peca | None:
-        tipos = {passo.tipo for passo in historia.passos() if passo.pedido == self.ids[cliente]}
-        levou = self._levou(historia, cliente)
+    def _selo_de(self, id: str, tom: str) -> Peca | None:
+        tipos = {passo.tipo for passo in self.historia.passos() if passo.pedido == id}
         if "problema" in tipos:
             return selo("vermelho", "o SIM não foi cumprido")
         if "recusa" in tipos:
             return selo("roxo", "pedido recusado", "errado")
-        if levou and "sim" in tipos:
+        if (levou := _levou(self.historia, id)) and "sim" in tipos:
             return selo("verde", f"levou {levou}", "certo")
         if levou:
-            return selo(cliente, f"reservou {levou}")
-        if self._prometidas(historia, cliente):
-            return selo(cliente, "tem uma promessa")
-        if "espera" in tipos:
-            return selo("ouro", "esperando a trava", "relogio")
-        return None
+            return selo(tom, f"reservou {levou}")
+        if id in self.historia.agora.raias["estoque"].promessas:
+            return selo(tom, "tem uma promessa")
+        return selo("ouro", "esperando a trava", "relogio") if "espera" in tipos else None
 
-    def _produtos(self, historia: Historia, movel: Peca) -> Iterator[Peca]:
-        """As unidades de Ana são contadas da esquerda, e as de Carla, da direita."""
-        total = historia.ate(0).na_prateleira()
+    def _letreiro(self, movel: Peca) -> Iterator[Peca]:
+        """Devolve o alto da prateleira, que diz quanto há, e a grade de quando ela está travada."""
+        quantidade = self.historia.na_prateleira()
+        texto = f"há {self.historia.em_unidades(quantidade)}" if quantidade else "prateleira vazia"
+        rotulo = Rotulo(f"Estoque: {texto}", "forte grande branco", "estoque")
+        yield caixa("cheio", "tinta", movel.largura, 32, rotulo).em(movel.topo(16))
+        for id in self.historia.agora.raias["estoque"].travas:
+            yield caixa("grade", "ouro", movel.largura, movel.altura).em(movel.centro, "", FRENTE)
+            centro = movel.topo(17).mais(LADOS[self.inteira.cliente(id)] * (movel.largura / 2 - 68))
+            yield selo("ouro", "travada", "cadeado").em(centro, "trava", FRENTE)
+
+    def _produtos(self, movel: Peca) -> Iterator[Peca]:
+        total = self.inteira.ate(0).na_prateleira()
         andares = 2 if total > 10 else 1
-        altura = (movel.altura - 44) / andares
-        colunas = ceil(total / andares)
+        colunas, altura = ceil(total / andares), (movel.altura - 44) / andares
         largura = min((movel.largura - 20) / colunas, 2 * altura)
-        canto = movel.topo.mais(-largura * (colunas - 1) / 2, 36 + altura / 2)
+        lado, meio = min(largura, altura), movel.centro.mais(y=14)
+        canto = meio.mais(-largura * (colunas - 1) / 2, -altura * (andares - 1) / 2)
         for andar in range(andares):
-            tabua = Peca(
-                f'<path class="tabua" d="M{10 - movel.largura / 2:g} 0h{movel.largura - 20}"/>'
-            )
-            y = canto.y + andar * altura + min(largura, altura) * 0.4
-            yield tabua.em(Ponto(movel.centro.x, y), camada=FUNDO)
-        a_mais = []
+            ponta = Ponto(movel.borda(-1).x + 10, canto.y + andar * altura + lado * 0.4)
+            yield fio(f"M{ponta}h{movel.largura - 20}", "tabua")
+        a_mais = []  # o x de cada unidade que foi prometida duas vezes
         for posicao in range(total):
             coluna, andar = divmod(posicao, andares)
-            centro = canto.mais(coluna * largura, andar * altura)
-            tom = self._tom(historia, {"ana": posicao, "carla": total - 1 - posicao})
-            svg = icone(historia.produto, Ponto(0, 0), min(largura, altura), "produto")
-            yield Peca(no_tom(tom, svg)).em(centro)
-            if "vermelho" in tom:
-                a_mais.append(centro.x)
+            centro, tom = canto.mais(coluna * largura, andar * altura), self._tom(posicao, total)
+            yield Peca("").com(tom, icone(self.inteira.produto, "produto", lado=lado)).em(centro)
+            a_mais += [centro.x] if "vermelho" in tom else []
         if a_mais:
-            centro = Ponto((a_mais[0] + a_mais[-1]) / 2, canto.y + altura * (andares - 1) / 2)
+            centro = Ponto((a_mais[0] + a_mais[-1]) / 2, meio.y)
             fundo = caixa("faixa", "vermelho", a_mais[-1] - a_mais[0] + largura, altura * andares)
             yield fundo.em(centro, "a-mais", FUNDO)
-            aviso = "faltam {}" if historia.agora.sairam else "prometeu {} a mais"
+            aviso = "prometeu {} a mais" if self.largo else "{} a mais"
+            aviso = "faltam {}" if self.historia.agora.sairam else aviso
             yield selo("vermelho", aviso.format(len(a_mais))).em(centro, camada=FRENTE)
 
-    def _tom(self, historia: Historia, posicoes: dict[str, int]) -> str:
-        """Devolve o tom de uma unidade. posicoes: {cliente: o lugar dela, a contar da sua ponta}."""
-        saiu = any(posicoes[c] < self._levou(historia, c) for c in CLIENTES)
-        prometida_a = [c for c in CLIENTES if posicoes[c] < self._prometidas(historia, c)]
+    def _tom(self, posicao: int, total: int) -> str:
+        """As unidades de Ana são contadas da esquerda, e as de Carla, da direita."""
+        saiu, prometida_a, promessas = False, [], self.historia.agora.raias["estoque"].promessas
+        for id in self.inteira.pedidos:
+            cliente = self.inteira.cliente(id)
+            lugar = posicao if LADOS[cliente] < 0 else total - 1 - posicao
+            saiu = saiu or lugar < _levou(self.historia, id)
+            if id in promessas and lugar < self.inteira.pede(id):
+                prometida_a.append(cliente)
         if saiu:
             return "vermelho saiu" if prometida_a else "cinza saiu"
-        if len(prometida_a) > 1:
-            return "vermelho"
-        return prometida_a[0] if prometida_a else "cinza"
+        return "vermelho" if len(prometida_a) > 1 else next(iter(prometida_a), "cinza")
 
-    def _fatos(self, historia: Historia, movel: Peca) -> Iterator[Peca]:
+    def _fatos(self, movel: Peca) -> Iterator[Peca]:
         """Devolve uma linha para cada passo que importa, do lado do cliente de que ela fala."""
-        posicao = 0
-        for numero, passo in enumerate(historia.passos(), 1):
-            cliente = historia.pedidos[passo.pedido]["cliente"]
-            fato = self._fato(historia.ate(numero), passo, cliente)
-            if not fato:
-                continue
-            if posicao == MAX_FATOS:
-                raise ValueError(f"embaixo da prateleira só cabem {MAX_FATOS} linhas")
-            linha = caixa("faixa", cliente, fato.largura + 24, 23, fato, raio=12)
-            x = (
-                (min(movel.largura, 680) - linha.largura)
-                / 2
-                * (1 if CLIENTES.index(cliente) else -1)
-            )
-            centro = movel.base.mais(x, 22 + 30 * posicao)
+        passos = enumerate(self.historia.passos(), 1)
+        fatos = [(passo, fato) for numero, passo in passos if (fato := self._fato(numero))]
+        if len(fatos) > 6:
+            raise ValueError("embaixo da prateleira só cabem seis linhas")
+        for posicao, (passo, fato) in enumerate(fatos):
+            cliente = self.inteira.cliente(passo.pedido)
+            linha = pilula("faixa", cliente, fato)
+            x = LADOS[cliente] * (min(movel.largura, 680) - linha.largura) / 2
+            centro = movel.base(22 + 30 * posicao).mais(x)
             yield linha.em(centro, f"{cliente}.{passo.tipo}", entrada="sobe")
-            posicao += 1
 
-    def _fato(self, historia: Historia, passo: Passo, cliente: str) -> Rotulo | None:
-        nome, produtos = cliente.capitalize(), historia.em_unidades(self.pedem[cliente])
+    def _fato(self, numero: int) -> Rotulo | None:
+        passo = self.inteira.registros[numero - 1].passo
+        nome = self.inteira.cliente(passo.pedido).capitalize()
+        produtos = self.inteira.em_unidades(self.inteira.pede(passo.pedido))
         match passo.de, passo.tipo:
             case "estoque", "sim":
                 fato = f"Estoque vota SIM: promete {produtos} a {nome}", "certo", "verde"
             case "estoque", "espera":
                 fato = f"O pedido de {nome} espera a trava sair", "relogio", "ambar"
-            case "estoque", "feito" if self._levou(historia, cliente):
+            case "estoque", "feito" if _levou(self.inteira.ate(numero), passo.pedido):
                 fato = f"O coordenador confirma: saem {produtos} para {nome}", "certo", "verde"
             case "estoque", "feito":
                 fato = f"O coordenador aborta o pedido de {nome}, e a trava sai", "voltar", "roxo"
@@ -161,7 +139,7 @@ class Prateleira(Palco):
             case "estoque", "compensacao":
                 fato = f"Estoque compensa: voltam os {produtos} de {nome}", "voltar", "roxo"
             case setor, "recusa":
-                motivo = self.historia.motivo(passo)
+                motivo = self.inteira.motivo(passo)
                 fato = f"{setor.capitalize()} recusa {nome}: {motivo}", "errado", "roxo"
             case _:
                 return None
@@ -169,16 +147,6 @@ class Prateleira(Palco):
         return Rotulo(texto, "tinta", sinal, tom)
 
 
-def _letreiro(historia: Historia, movel: Peca) -> Iterator[Peca]:
-    """Devolve o alto da prateleira, que diz quanto há, e a grade de quando ela está travada."""
-    quantidade = historia.na_prateleira()
-    texto = f"há {historia.em_unidades(quantidade)}" if quantidade else "prateleira vazia"
-    rotulo = Rotulo(f"Estoque: {texto}", "forte grande branco", "estoque")
-    letreiro = caixa("cheio", "tinta", movel.largura, 32, rotulo).em(movel.topo.mais(y=16))
-    yield letreiro
-    for id in historia.agora.raias["estoque"].travas:
-        grade = no_tom("ouro", retangulo("grade", movel.largura, movel.altura, movel.raio))
-        yield Peca(grade).em(movel.centro, camada=FRENTE)
-        de_ana = historia.pedidos[id]["cliente"] == "ana"
-        centro = letreiro.esquerda.mais(68) if de_ana else letreiro.direita.mais(-68)
-        yield selo("ouro", "travada", "cadeado").em(centro.mais(y=1), "trava", FRENTE)
+def _levou(historia: Historia, id: str) -> int:
+    """Devolve quantas unidades saíram da prateleira para este pedido."""
+    return sum(r["quantidade"] for r in historia.linhas("estoque", "reservas") if r["pedido"] == id)

@@ -198,5 +198,4 @@ addEventListener("beforeprint", () => {
 });
 addEventListener("afterprint", () => abrirAsDobras(false));
 
-document.documentElement.classList.add("slides");
 abrir(location.hash);

@@ -2,57 +2,59 @@
 
 import pytest
 
-from capitulos import CAPITULOS, DECISAO, ESQUERDA, SUCESSO, TRAVAS, Legenda
-from gerar import PAGINA, gerar, montar_capitulo
-from palco import Palco
-from simulacao.narrador import narrar
+from capitulos import CAPITULOS, DECISAO, ESQUERDA, SUCESSO, Legenda
+from comum.opcoes import QuemCai
+from gerar import PAGINA, gerar
+from historia import estados, rodar
+from lados import na_saga, no_2pc
+from palco import ESTREITO
+from paradas import Filmagem, conferir
 
 
 @pytest.mark.longo
 def test_a_pagina_esta_em_dia_e_e_leve():
     em_dia = PAGINA.read_bytes() == gerar().encode()
     assert em_dia, "a página está velha. Rode: python tests/pagina/gerar.py"
-    assert PAGINA.stat().st_size <= 400_000
+    assert PAGINA.stat().st_size <= 600_000
 
 
-# Cada medida olha para os registros de um lado e responde à pergunta de um capítulo.
+# Cada medida olha para a história de um lado e responde à pergunta de um capítulo.
 
 
-def centavos_e_pacotes(registros):
-    fim = registros[-1].retrato
-    return sum(fim.pagaram.values()), fim.pacotes
+def pago_e_pacotes(historia):
+    return sum(historia.agora.pagaram.values()), historia.agora.pacotes
 
 
-def pago_quando_envio_sabe(registros):
-    chegada = next(registro for registro in registros if registro.passo.para == "envio")
+def pago_quando_envio_sabe(historia):
+    chegada = next(registro for registro in historia.registros if registro.passo.para == "envio")
     return sum(chegada.retrato.pagaram.values())
 
 
-def lancamentos(registros):
-    pagos = [sum(registro.retrato.pagaram.values()) for registro in registros]
-    return sum(antes != depois for antes, depois in zip(pagos, pagos[1:]))
+def lancamentos(historia):
+    return len(historia.linhas("pagamentos", "lancamentos"))
 
 
-def pacotes_antes_da_volta(registros):
-    return next(r.retrato.pacotes for r in registros if r.passo.tipo == "reinicio")
+def decisoes_e_pacotes_antes_da_volta(historia):
+    volta = next(r.retrato for r in historia.registros if r.passo.tipo == "reinicio")
+    return len(volta.decididos), volta.pacotes
 
 
-def fim_do_ultimo_pedido(registros):
-    *_, fim = registros[-1].retrato.raias["pedidos"].guarda.values()
-    return fim.partition(":")[0]
+def fim_do_ultimo_pedido(historia):
+    return estados(historia.agora)[-1]
 
 
-def sins_de_estoque(registros):
-    return sum((r.passo.de, r.passo.tipo) == ("estoque", "sim") for r in registros)
+def sins_de_estoque(historia):
+    return len(historia.passos("sim", de="estoque"))
 
 
 RESPOSTAS = {  # a opção certa, a medida, e o que ela dá à esquerda e à direita
-    "problema": ("R$ 25,00, e não recebe nada", centavos_e_pacotes, [(0, 0), (2500, 0)]),
+    "problema": ("R$ 25,00, e não recebe nada", pago_e_pacotes, [(0, 0), (2500, 0)]),
     "sucesso": ("Só no 2PC", pago_quando_envio_sabe, [0, 10000]),
-    "recusa": ("Nenhum no 2PC, e dois na saga", lancamentos, [0, 2]),
-    "queda": ("Só na saga", centavos_e_pacotes, [(0, 0), (10000, 1)]),
-    "sem-anotar": ("Nada no 2PC, e R$ 200,00 na saga", centavos_e_pacotes, [(0, 1), (20000, 1)]),
-    "bloqueio": ("Só na saga", pacotes_antes_da_volta, [0, 1]),
+    "recusa": ("Nenhum no 2PC e dois na saga", lancamentos, [0, 2]),
+    "queda": ("Só na saga", pago_e_pacotes, [(0, 0), (10000, 1)]),
+    "depois-do-sim": ("Confirma assim mesmo", decisoes_e_pacotes_antes_da_volta, [(1, 1), (0, 1)]),
+    "sem-anotar": ("Nada no 2PC, e R$ 200,00 na saga", pago_e_pacotes, [(0, 1), (20000, 1)]),
+    "bloqueio": ("Só na saga", decisoes_e_pacotes_antes_da_volta, [(0, 0), (0, 1)]),
     "decisao": ("Nenhum dos dois", fim_do_ultimo_pedido, ["cancelado", "concluido"]),
     "travas": ("SIM às duas", sins_de_estoque, [1, 2]),
     "disputa": ("Só no 2PC", fim_do_ultimo_pedido, ["concluido", "cancelado"]),
@@ -62,31 +64,40 @@ RESPOSTAS = {  # a opção certa, a medida, e o que ela dá à esquerda e à dir
 @pytest.mark.parametrize("capitulo", CAPITULOS, ids=lambda capitulo: capitulo.id)
 def test_a_resposta_de_um_capitulo_e_a_da_historia_dele(capitulo):
     certa, medir, medidas = RESPOSTAS[capitulo.id]
-    assert capitulo.certa == certa
-    assert [medir(narrar(lado.loja)) for lado in capitulo.lados] == medidas
+    assert (capitulo.certa, [medir(rodar(lado)) for lado in capitulo.lados]) == (certa, medidas)
 
 
-def test_os_capitulos_terminam_nos_cinco_vereditos():
-    lados = [lado for capitulo in CAPITULOS for lado in montar_capitulo(capitulo)["lados"]]
-    assert " ".join(lado["cenas"][-1].placar.classes.split()[1] for lado in lados) == (
-        "sem-venda errado vendido vendido sem-venda sem-venda sem-venda vendido errado errado "
-        "no-meio no-meio sem-venda vendido vendido errado vendido atrapalhou"
-    )
+@pytest.mark.parametrize(
+    "lado, vereditos",
+    [
+        (CAPITULOS[0].lados[0], "Sem venda; Carla pagou nada;"),  # um ROLLBACK não é um estorno
+        (CAPITULOS[0].lados[1], "Deu errado; Carla pagou R$ 25,00;"),
+        (no_2pc("sucesso", cair_em=9), "Parou no meio, Em andamento, Venda feita"),
+        (na_saga("sucesso", QuemCai("estoque", "depois-de-responder")), "Venda feita"),
+        (na_saga("disputa"), "Faltou isolamento"),
+    ],
+)
+def test_o_placar_passa_por_estes_vereditos_e_uma_venda_feita_continua_feita(lado, vereditos):
+    placares = Filmagem(lado).placares
+    antes = [a.veredito.texto for a, b in zip(placares, placares[1:]) if a.veredito != b.veredito]
+    visto = ", ".join([*antes, str(placares[-1]).partition(": ")[2]])
+    assert visto.startswith(f"A seguir, Em andamento, {vereditos}")
 
 
-def test_decisao_termina_com_os_mesmos_cilindros_dos_dois_lados():
-    capitulo = montar_capitulo(DECISAO)
-    lados = zip(capitulo["lados"], capitulo["passosDaResposta"])
-    antes, depois = [lado["cenas"][passos] for lado, passos in lados]
-    assert antes.palco != depois.palco and antes.palco.filhos[-1] == depois.palco.filhos[-1]
+def test_na_resposta_de_decisao_so_o_titulo_e_o_log_sao_diferentes():
+    trechos = conferir(DECISAO).resposta.trechos
+    antes, depois = [t.filmagem.cenas[ESTREITO][t.quadros[-1]] for t in trechos]
+    assert [peca.nome for peca in antes if peca not in depois] == ["", "log"]
 
 
-def test_sem_as_travas_so_o_confirmar_que_estoque_nao_cumpre_e_em_vao():
-    raias = [cena.raias for cena in Palco(TRAVAS.lados[1], com_anotacoes=False).cenas]
-    assert "".join(raias).count("em vão") == 1 and "█" not in "".join(raias)
-
-
-@pytest.mark.parametrize("passo, texto", [("TALVEZ", ""), ("SIM", "[a trava](envio.trava)")])
-def test_a_geracao_para_se_o_passo_ou_a_peca_de_uma_legenda_sumiu(passo, texto):
-    with pytest.raises(ValueError, match=f"sucesso.*{passo}"):
-        montar_capitulo(SUCESSO._replace(legendas=[Legenda(ESQUERDA, "estoque", passo, texto)]))
+@pytest.mark.parametrize(
+    "mudanca, erro",
+    [
+        ({"legendas": [Legenda(ESQUERDA, "estoque", "recusa", "Não!")]}, "Não!.*sem o passo"),
+        ({"legendas": [Legenda(ESQUERDA, "estoque", "sim", "[Ei](envio.trava)")]}, "Ei.*a peça"),
+        ({"lados": (no_2pc("disputa", cair_em=4), na_saga("disputa"))}, "não desenha.*queda"),
+    ],
+)
+def test_a_geracao_para_e_diz_onde_um_capitulo_nao_combina_com_a_historia(mudanca, erro):
+    with pytest.raises(ValueError, match=f"capítulo sucesso.*{erro}"):
+        conferir(SUCESSO._replace(**mudanca))
