@@ -18,6 +18,11 @@ class Vista(NamedTuple):
     largura: int
     altura: int
 
+    def chao(self) -> Peca:
+        """Devolve um fundo branco, que fica mesmo se o celular escurece a página à força."""
+        chao = caixa("chao", "tinta", self.largura, self.altura)
+        return chao.em(Ponto(self.largura / 2, self.altura / 2), camada=FUNDO)
+
 
 LARGO = Vista("largo", 900, 452)  # o palco, quando um lado está sozinho
 ESTREITO = Vista("estreito", 588, 452)  # lado a lado, no celular e no papel
@@ -49,7 +54,7 @@ class Palco(ABC):
     def pecas(self) -> list[Peca]:
         """Devolve o título e as outras peças."""
         titulo = Peca(Rotulo(self.inteira.titulo, "titulo comeca").svg()).em(Ponto(14, 17))
-        return [titulo, *self.desenhar()]
+        return [self.vista.chao(), titulo, *self.desenhar()]
 
 
 class PalcoDeSetores(Palco):

@@ -44,6 +44,7 @@ class Placar:
 
     def desenhar(self, vista: Vista) -> Iterator[Peca]:
         """Devolve as peças, uma embaixo da outra ou, na tira, uma ao lado da outra."""
+        yield vista.chao()
         selo = caixa("selo", self.tom, 182, 30, self.veredito._replace(classes="forte contraste"))
         yield selo.em(Ponto(106, 56 if vista == COLUNA else 21), "veredito")
         lugares = [Ponto(x, 21) for x in (214, 392, 510)]
