@@ -35,6 +35,7 @@ class BancoSimulado(Banco):
         self.depois_de_gravar = depois_de_gravar
         self.de_verdade = sqlite3.Cursor(self).execute
         self.aberta = False  # se o programa está no meio de uma transação
+        self.release: str | None = None  # o COMMIT de uma transação que um SAVEPOINT abriu
         self.escreveu = False  # se a transação aberta tem o que gravar
         self.sql = sql
         self.atributos = {*vars(self), "atributos"}  # qualquer outro é uma variável do programa
@@ -50,8 +51,8 @@ class BancoSimulado(Banco):
     def desfazer(self) -> None:
         """Desfaz a transação do programa, se há uma aberta."""
         if self.aberta:
-            self.de_verdade("ROLLBACK TO transacao")
-            self.de_verdade("RELEASE transacao")
+            self.de_verdade("ROLLBACK TO simulada")
+            self.de_verdade("RELEASE simulada")
         self.aberta = False
 
     def reabrir(self) -> None:
@@ -61,6 +62,11 @@ class BancoSimulado(Banco):
         for (tabela,) in self.de_verdade(temporarias).fetchall():
             self.de_verdade(f'DROP TABLE temp."{tabela}"')
         executar_comandos(sqlite3.Cursor(self), self.sql)
+
+    def linhas_de(self, tabela: str) -> list[Any]:
+        """Devolve o que a tabela tem agora. Uma que não existe não tem nada."""
+        existe = self.de_verdade(f'PRAGMA table_info("{tabela}")').fetchall()
+        return self.de_verdade(f'SELECT * FROM "{tabela}"').fetchall() if existe else []
 
     def _esquecer_as_variaveis(self) -> None:
         for nome in vars(self).keys() - self.atributos:
@@ -92,14 +98,17 @@ class BancoSimulado(Banco):
 
     def interceptar(self, sql: str, valores: Any, executar: Callable[[str, Any], object]) -> None:
         """Executa o comando. Os que abrem e fecham uma transação viram marcas."""
-        comando = sql.strip("; \n").upper()
+        comando = _simplificar(sql)
         if comando.startswith(("SELECT", "CREATE TABLE IF NOT EXISTS")):  # repetir não muda nada
             executar(sql, valores)
         elif comando.startswith("BEGIN"):
             self._abrir()
+        elif comando.startswith("SAVEPOINT") and not self.aberta:
+            self._abrir(release=comando.replace("SAVEPOINT", "RELEASE", 1))
+            executar(sql, valores)
         elif comando == "ROLLBACK":
             self.desfazer()
-        elif comando == "COMMIT":
+        elif comando in ("COMMIT", "END", self.release):
             self._fazer_o_commit()
         elif self.aberta:
             self.ao_escrever(_tabela_de(sql))
@@ -112,23 +121,33 @@ class BancoSimulado(Banco):
             self.depois_de_gravar(False)
 
     def _fazer_o_commit(self) -> None:
+        if not self.aberta:
+            raise sqlite3.OperationalError("cannot commit - no transaction is active")
         if self.escreveu:
             self.antes_de_gravar("")
-        self.de_verdade("RELEASE transacao")
+        self.de_verdade("RELEASE simulada")
         self.aberta = False
         self.depois_de_gravar(True)
 
-    def _abrir(self) -> None:
+    def _abrir(self, release: str | None = None) -> None:
         if self.aberta:
             raise sqlite3.OperationalError("uma transação não pode ficar dentro de outra")
-        self.de_verdade("SAVEPOINT transacao")
+        self.de_verdade("SAVEPOINT simulada")
         self.aberta = True
+        self.release = release
         self.escreveu = False
 
 
 @cache
+def _simplificar(sql: str) -> str:
+    """Deixa só as palavras, em maiúsculas, sem os comentários e as que são opcionais."""
+    dispensavel = r"--.*|/\*[\s\S]*?\*/|\bTRANSACTION\b|(?<=RELEASE)\s+SAVEPOINT\b"
+    return " ".join(re.findall(r"\w+", re.sub(dispensavel, " ", sql.upper())))
+
+
+@cache
 def _tabela_de(sql: str) -> str:
-    achado = re.search(r"(?i)\b(?:INTO|UPDATE|FROM|TABLE)\s+(\w+)", sql)
+    achado = re.search(r"(?i)\b(?:INTO|UPDATE|FROM|TABLE)\W+(\w+)", sql)
     return achado[1] if achado else "seu banco"
 
 

@@ -13,9 +13,11 @@ class Falha(Enum):
 
     MORTE = auto()  # o programa morre antes de uma gravação, de uma publicação ou de um ack
     SILENCIO = auto()  # no 2PC, um participante não responde, antes ou depois de agir
+    SILENCIO_LONGO = auto()  # ele fica muitas chamadas sem responder (só no exercício 6)
     ATRASO = auto()  # um serviço da saga, ou um pedido do 2PC, perde a vez para os outros
     PUBLICACAO_RECUSADA = auto()  # o RabbitMQ não aceita os eventos de um serviço
     PERDA = auto()  # o RabbitMQ perde tudo o que guardava
+    ERRO_DO_BANCO = auto()  # na saga, uma escrita de `agir` dá um erro (só no exercício 6)
 
 
 class Plano:
@@ -52,5 +54,6 @@ def explorar(
     while a_tentar:
         loja, plano = a_tentar.popleft()
         yield loja(plano)
-        if len(plano.falhas) < max_falhas:
+        # Uma falha depois de um silêncio longo custaria muitas histórias.
+        if len(plano.falhas) < max_falhas and Falha.SILENCIO_LONGO not in plano.falhas.values():
             a_tentar.extend((loja, outro) for outro in plano.com_mais_uma(tipos))

@@ -1,6 +1,7 @@
 """O que os testes e os exercícios pedem à busca: uma história que dá errado, se houver."""
 
 import ast
+import asyncio
 import io
 import logging
 import sys
@@ -14,10 +15,11 @@ import pytest
 
 from simulacao.busca import Falha
 from simulacao.casos import DE_UM_PEDIDO, DUAS_DUVIDAS, TODOS, UM_VAI_E_OUTRO_VOLTA
-from simulacao.juiz import contraexemplo
-from simulacao.loja import Codigo, LojaSimulada
+from simulacao.juiz import Historia, contraexemplo
+from simulacao.loja import Codigo, CodigoReprovado, LojaSimulada
 from simulacao.loja_2pc import Loja2PC
 from simulacao.loja_saga import LojaSaga
+from simulacao.narrador import narrar
 from simulacao.relato import contar
 
 # Todos os casos são tentados com uma falha. Com duas, que demoram mais, só estes.
@@ -26,6 +28,14 @@ COM_DUAS_FALHAS = {
     LojaSaga: [*DE_UM_PEDIDO.values()],
 }
 VARIAVEIS_MORREM = "Lembre que as variáveis morrem com o programa. Só fica o que foi gravado."
+SEGUROU = (
+    "segurou a exceção e seguiu em frente. Deixe-a passar, sem dar o ack, para que a transação "
+    "aberta seja desfeita e o evento volte. Ele só volta num reinício ou numa reconexão."
+)
+DESCARTOU = (
+    "Um evento repetido ficou sem resposta. O consumidor idempotente de Richardson o descarta, "
+    "porque tem uma outbox e confia no broker. O nosso RabbitMQ pode perder tudo. Responda de novo."
+)
 
 
 def exigir_que_de_certo(lojas: Iterable[LojaSimulada], max_falhas: int) -> None:
@@ -49,20 +59,34 @@ def corrigir(arquivo: Path, loja: type[Loja2PC | LojaSaga]) -> str:
     try:
         arvore = ast.parse(arquivo.read_bytes(), str(arquivo))
         codigo = carregar(arquivo, arvore)
+        with _sem_pausas():
+            with redirect_stdout(io.StringIO()), redirect_stderr(io.StringIO()):
+                historia = contraexemplo((loja(codigo, caso) for caso in TODOS), max_falhas=1)
+                if not historia:
+                    lojas = (loja(codigo, caso) for caso in COM_DUAS_FALHAS[loja])
+                    historia = contraexemplo(lojas, max_falhas=2)
+                if not historia:
+                    return ""
+                causas = list(_causas(historia, arvore))
+            relato = contar(historia, causas)  # só agora os `print` do aluno aparecem
     except SyntaxError as erro:
         return f"{arquivo.name}, linha {erro.lineno or 1}: {erro.msg}"
-    with _sem_pausas():
-        with redirect_stdout(io.StringIO()), redirect_stderr(io.StringIO()):
-            historia = contraexemplo((loja(codigo, caso) for caso in TODOS), max_falhas=1)
-            if not historia:
-                lojas = (loja(codigo, caso) for caso in COM_DUAS_FALHAS[loja])
-                historia = contraexemplo(lojas, max_falhas=2)
-        if not historia:
-            return ""
-        relato = contar(historia)  # só agora os `print` do aluno aparecem
-    if Falha.MORTE in historia.plano.falhas.values() and _guarda_em_variavel(arvore):
-        relato += f"\n{VARIAVEIS_MORREM}"
+    except Exception as erro:  # o arquivo fechou um banco, por exemplo, ou apagou uma tabela
+        return f"A simulação não consegue rodar {arquivo.name}.\n{type(erro).__name__}: {erro}"
     return f"{arquivo.name} dá errado nesta história:\n{relato}"
+
+
+def _causas(historia: Historia, arvore: ast.Module) -> Iterator[str]:
+    """Devolve as frases que dão nome ao engano de uma história que já foi reprovada."""
+    loja = historia.loja
+    passos = [registro.passo for registro in narrar(loja, historia.plano)]
+    ultimos = {(p.de, p.pedido): p.tipo for p in passos if p.tipo.startswith(("recebe", "evento"))}
+    if loja.segurou:
+        yield f"{loja.segurou.capitalize()} {SEGUROU}"
+    elif "recebe-de-novo" in ultimos.values() and not (loja.excecao or loja.engano):
+        yield DESCARTOU
+    if Falha.MORTE in historia.plano.falhas.values() and _guarda_em_variavel(arvore):
+        yield VARIAVEIS_MORREM
 
 
 def carregar(arquivo: Path, arvore: ast.Module) -> Codigo:
@@ -81,7 +105,7 @@ def carregar(arquivo: Path, arvore: ast.Module) -> Codigo:
         exec(compilado, vars(modulo))
         return modulo
 
-    return Codigo(executar_o_arquivo, str(arquivo))
+    return Codigo(executar_o_arquivo, str(arquivo), do_aluno=True)
 
 
 def _pega_tudo(tratador: ast.ExceptHandler) -> bool:
@@ -102,9 +126,21 @@ def _guarda_em_variavel(arvore: ast.Module) -> bool:
 
 @contextmanager
 def _sem_pausas() -> Iterator[None]:
-    """O arquivo roda milhares de vezes, então ele não dorme nem acumula saídas do `logging`."""
-    with patch("time.sleep", _ignorar), patch.object(logging.Logger, "addHandler", _ignorar):
+    """O arquivo roda milhares de vezes, sem pausas nem threads. O `logging` dele vira `print`."""
+    logging.getLogger("asyncio").disabled = True  # ele reclamaria das tarefas de quem morreu
+    with (
+        patch("time.sleep", _ignorar),
+        patch("threading.Thread.start", _recusar_threads),
+        patch("asyncio.sleep", lambda *_, ceder=asyncio.sleep, **__: ceder(0)),
+        patch("logging.Logger.addHandler", _ignorar),
+        patch("logging.Logger.callHandlers", lambda _, registro: print(registro.getMessage())),
+        patch("sys.tracebacklimit", 0, create=True),  # o `traceback.print_exc` dele só diz o erro
+    ):
         yield
+
+
+def _recusar_threads(*_: object) -> None:
+    raise CodigoReprovado("A simulação não roda threads. Chame as funções da loja diretamente.")
 
 
 def _ignorar(*_: object) -> None:

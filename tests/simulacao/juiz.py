@@ -46,8 +46,14 @@ def historias(
 
 
 def contraexemplo(lojas: Iterable[LojaSimulada], max_falhas: int) -> Historia | None:
-    """Devolve a história que dá errado com menos falhas, ou None se todas dão certo."""
-    return next((historia for historia in historias(lojas, max_falhas) if historia.erro), None)
+    """Devolve a primeira história que dá errado ou, sem uma, a que só volta atrás. Ou None."""
+    so_volta_atras = None
+    for historia in historias(lojas, max_falhas):
+        if historia.erro:
+            return historia
+        if historia.loja.voltou_atras and not so_volta_atras:
+            so_volta_atras = historia
+    return so_volta_atras
 
 
 def desfecho(loja: LojaSimulada, podem_esperar: bool) -> Desfecho:
@@ -99,12 +105,12 @@ def _conferir(loja: LojaSimulada) -> str:
 def _explicar(loja: LojaSimulada, excecao: BaseException) -> str:
     """Diz o erro nas palavras do Python, com o arquivo e a linha do aluno."""
     erro = f"{type(excecao).__name__}: {excecao}"
-    for nivel in reversed(traceback.extract_tb(excecao.__traceback__)):
-        if nivel.filename in loja.arquivos_do_aluno():
-            return f"{Path(nivel.filename).name}, linha {nivel.lineno}, em {nivel.name}: {erro}"
+    for nivel, numero in reversed(list(traceback.walk_tb(excecao.__traceback__))):
+        if (codigo := nivel.f_code).co_filename in loja.arquivos_do_aluno():
+            return f"{Path(codigo.co_filename).name}, linha {numero}, em {codigo.co_name}: {erro}"
     # Com os parâmetros errados, ou com uma resposta errada, a função do OUVE não está na pilha.
     funcao = getattr(loja.ultima_funcao, "__code__", None)
-    if funcao and isinstance(excecao, (TypeError, ValueError)):
+    if funcao and not loja.codigo.do_aluno and isinstance(excecao, (TypeError, ValueError)):
         onde = f"{Path(funcao.co_filename).name}, linha {funcao.co_firstlineno}"
         return f"{onde}, na função {funcao.co_name}: {erro}"
     return erro

@@ -1,5 +1,6 @@
 """O que as duas lojas simuladas têm em comum: rodar uma história e matar um programa."""
 
+import sqlite3
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
@@ -8,20 +9,25 @@ from typing import Any, NamedTuple, NoReturn
 from comum.pasta import Esquemas
 from comum.raias import Passo
 from comum.veredito import Duvidas
+from duas_fases.participante import Recusa
 from simulacao.banco import BancoSimulado
 from simulacao.busca import Falha, Plano
 from simulacao.casos import Caso
 
-MAX_EFEITOS = 1000  # uma história que passa disto anda em círculos
+MAX_EFEITOS = 2000  # uma história que passa disto anda em círculos
 FAZER_O_COMMIT = "fazer o COMMIT"
 
 
-class ProgramaMorto(BaseException):
-    """O `kill -9`. Não é uma Exception, para que nenhum `except Exception` a segure."""
+class ProgramaMorto(SystemExit):
+    """O `kill -9`. Nem um `except Exception` nem uma tarefa do asyncio seguram um SystemExit."""
 
 
-class CodigoReprovado(BaseException):
+class CodigoReprovado(SystemExit):
     """A simulação interrompe a história, embora o programa seguisse. O texto diz por quê."""
+
+
+# Diante de uma falha, o código pode encerrar o programa com qualquer exceção, menos com estas.
+ENGANOS = (NameError, AttributeError, TypeError, ValueError, LookupError, sqlite3.Error, Recusa)
 
 
 class Codigo(NamedTuple):
@@ -29,6 +35,7 @@ class Codigo(NamedTuple):
 
     carregar: Callable[[], Any]  # devolve as funções dele, a cada vez que um programa começa
     arquivo: str = ""  # a história cita as linhas deste; o código da própria loja fica sem
+    do_aluno: bool = False  # se é o do exercício 6, que tem mais falhas e uma regra
 
 
 class Observador:
@@ -76,6 +83,9 @@ class LojaSimulada(ABC):
         self.observador = observador
         self.excecao: BaseException | None = None  # a que encerrou um programa
         self.engano = ""  # o que já basta para reprovar o código, mesmo que as contas fechem
+        self.voltou_atras = ""  # no 2PC, a frase que conta como uma decisão foi desfeita
+        self.segurou = ""  # na saga, o serviço que segurou a exceção de uma falha
+        self.levantada: Exception | None = None  # essa exceção, até acabar a vez dele
         self.morto = False  # se o programa que está rodando já morreu
         self.efeitos = 0  # quantas coisas os programas já fizeram
         self.ultima_funcao: Any = None  # na saga, a última função de um OUVE que foi chamada
@@ -90,7 +100,9 @@ class LojaSimulada(ABC):
         except CodigoReprovado as motivo:
             self.engano = str(motivo)
             self.enterrar()
-        except (Exception, SystemExit) as excecao:
+        except KeyboardInterrupt:
+            raise
+        except BaseException as excecao:
             self.excecao = excecao
             self.enterrar()
             self.observador.ao_dar_um_passo(Passo("", self.quem, "erro", "termina com um erro"))
@@ -171,6 +183,15 @@ class LojaSimulada(ABC):
         self.dar_passo(passo)
         self.morto = True
         raise ProgramaMorto
+
+    def encerrar(self, excecao: BaseException, houve_falha: bool) -> None:
+        """O programa acabou com esta exceção. Se não morreu nem desistiu, ela é um erro dele."""
+        if not self.morto:
+            engano = isinstance(excecao, ENGANOS) and excecao is not self.levantada
+            if engano or not houve_falha or isinstance(excecao, CodigoReprovado):
+                raise excecao
+            self.dar_passo(Passo("", self.quem, "queda", f"termina com {type(excecao).__name__}"))
+        self.enterrar()
 
     def enterrar(self) -> None:
         """Depois que um programa acaba, desfaz o que ele deixou pela metade."""

@@ -1,5 +1,6 @@
 """O monolito simulado. Os participantes são os de verdade, e só o log e a rede são daqui."""
 
+from collections import Counter
 from collections.abc import Iterable, Iterator
 from itertools import count
 from pathlib import Path
@@ -12,14 +13,14 @@ from comum.veredito import Duvidas
 from duas_fases import coordenador
 from duas_fases.diagrama import COORDENADOR
 from duas_fases.falhas import LogComPassos, ParticipanteNaRede, Rede
-from duas_fases.participante import SemResposta
 from duas_fases.revezamento import Revezamento, Vez
 from simulacao.banco import BancoSimulado
 from simulacao.busca import Falha, Plano
 from simulacao.casos import Caso
-from simulacao.loja import Codigo, LojaSimulada, Observador, ProgramaMorto
+from simulacao.loja import Codigo, LojaSimulada, Observador
 
 CODIGO_REAL = Codigo(lambda: coordenador)
+CHAMADAS_PERDIDAS = 20  # quanto dura um silêncio longo, se o programa não termina antes
 
 
 class Loja2PC(LojaSimulada):
@@ -43,6 +44,7 @@ class Loja2PC(LojaSimulada):
         """Um pedido só sai de `a_conduzir` quando chega ao coordenador, e ninguém o repete."""
         super().recomecar(plano, observador)
         self.log: list[str] = []
+        self.mandou_confirmar: set[str] = set()  # os ids dos pedidos
         self.a_conduzir = (pedidos.criar(id, novo) for id, novo in self.pedidos.items())
 
     def trabalhar(self) -> None:
@@ -61,19 +63,16 @@ class Loja2PC(LojaSimulada):
                 self.dar_passo(Passo("", COORDENADOR, "log", "começa outra execução"))
             rede, cair_em = RedeSimulada(self, quem_cai=None), None
 
-    def _executar_ate_o_fim(self, rede: Rede, cair_em: int | None) -> str:
+    def _executar_ate_o_fim(self, rede: "RedeSimulada", cair_em: int | None) -> str:
         """Roda o programa uma vez e devolve a raia de quem caiu, ou ""."""
-        caiu = COORDENADOR
         try:
             self.executar(rede, cair_em)
             self.contar_efeito()  # se o código segurou uma morte, ela acontece agora
-            caiu = rede.fora_do_ar
-        except SemResposta:
-            self.dar_passo(Passo("", COORDENADOR, "queda", "termina com SemResposta"))
-        except ProgramaMorto:
-            pass
+        except (Exception, SystemExit) as excecao:
+            self.encerrar(excecao, houve_falha=rede.houve_silencio or bool(rede.fora_do_ar))
+            return COORDENADOR
         self.enterrar()
-        return caiu
+        return rede.fora_do_ar
 
     def executar(self, rede: Rede, cair_em: int | None) -> None:
         """Faz o que app.py faz. Tudo aqui é novo, porque as variáveis morrem com o programa."""
@@ -116,30 +115,58 @@ class Loja2PC(LojaSimulada):
         """Diz se o log decide este pedido."""
         return f"{id} CONFIRMAR" in self.log
 
+    def conferir_a_regra(self, chamada: Passo) -> None:
+        """Repara se o coordenador mandou abortar o que já tinha decidido. A história continua."""
+        id = chamada.pedido
+        if chamada.texto == "confirmar":
+            self.mandou_confirmar.add(id)
+        decidiu = self.no_log(id) or id in self.mandou_confirmar
+        if chamada.texto == "abortar" and decidiu and self.codigo.do_aluno:
+            antes = "do CONFIRMAR no log" if self.no_log(id) else "de um confirmar"
+            self.voltou_atras = f"O abortar de {id} veio depois {antes}. Uma decisão não tem volta."
+
 
 class RedeSimulada(Rede):
-    """Uma rede em que qualquer mensagem pode ficar sem resposta. A seguinte volta a funcionar."""
+    """Uma rede em que qualquer chamada, ou a resposta dela, pode se perder."""
 
     def __init__(self, loja: Loja2PC, quem_cai: QuemCai | None):
         super().__init__(quem_cai)
         self.loja = loja
         self.revezamento = RevezamentoSimulado(loja.plano)
         self.houve_silencio = False
+        self.por_perder: Counter[str] = Counter()  # {participante: quantas chamadas}
+        self.chamadas: dict[Vez, Passo] = {}  # a que cada pedido fez, até ela terminar
+        self.chegaram: set[Passo | None] = set()  # as chamadas que o participante recebeu
 
     def acompanhar(self, passo: Passo) -> None:
         """Dá o passo e, se é o de --cair-em, mata o programa."""
         if not isinstance(passo.pedido, str):
             raise TypeError('essa chamada recebe o id, como pedido["id"], e não o pedido')
         self.loja.dar_passo(passo)
+        vez = self.revezamento.atual
+        if passo.tipo in ("pergunta", "aviso"):
+            self.chamadas[vez] = passo
+        elif passo.tipo != "espera" and vez in self.chamadas:  # a chamada terminou
+            self.loja.conferir_a_regra(self.chamadas.pop(vez))
         if passo.numero == self.cair_em:
             self.loja.morrer(Passo("", COORDENADOR, "queda", "Coordenador morre"))
 
     def responde(self, quem: str) -> bool:
         """É um ponto de falha, antes e depois de o participante agir."""
         self.loja.contar_efeito()
-        if self.loja.plano.agora(Falha.SILENCIO):
+        chamada = self.chamadas.get(self.revezamento.atual)  # `promessas` não é um passo
+        na_volta = chamada and chamada in self.chegaram
+        self.chegaram.add(chamada)
+        longo = [Falha.SILENCIO_LONGO] if self.loja.codigo.do_aluno and not na_volta else []
+        if not self.por_perder[quem] and (falha := self.loja.plano.agora(Falha.SILENCIO, *longo)):
             self.houve_silencio = True
-            self.loja.dar_passo(Passo("", quem, "problema", "uma mensagem se perde"))
+            self.por_perder[quem] = CHAMADAS_PERDIDAS if falha in longo else 1
+            mensagem = "a resposta" if na_volta else "a chamada"
+            texto = f"{mensagem} de {chamada.texto if chamada else 'promessas'} se perde"
+            texto += ", e as seguintes também" if falha in longo else ""
+            self.loja.dar_passo(Passo("", quem, "problema", texto))
+        if self.por_perder[quem]:
+            self.por_perder[quem] -= 1
             return False
         return super().responde(quem)
 

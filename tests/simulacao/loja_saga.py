@@ -1,9 +1,11 @@
 """Os microsserviços simulados. Os serviços são os de verdade, e só as filas são daqui."""
 
+import sqlite3
 from collections.abc import Iterable
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType
+from typing import NoReturn
 
 from comum.opcoes import QuemCai
 from comum.pasta import Esquemas
@@ -15,7 +17,7 @@ from saga.servico import RESPOSTAS, FilaDeEventos, Servico
 from simulacao.banco import BancoSimulado
 from simulacao.busca import Falha, Plano
 from simulacao.casos import Caso
-from simulacao.loja import Codigo, CodigoReprovado, LojaSimulada, Observador, ProgramaMorto
+from simulacao.loja import Codigo, CodigoReprovado, LojaSimulada, Observador
 
 CODIGO_REAL = Codigo(lambda: Servico)
 MODULOS = {nome: import_module(f"servico_{nome}") for nome in SERVICOS}
@@ -59,6 +61,7 @@ class LojaSaga(LojaSimulada):
         self.publicados: set[str] = set()  # os ids dos eventos
         self.fora_do_ar = ""  # quem caiu fora do plano, e só volta quando todos param
         self.ja_voltou = False
+        self.agindo = False  # se um serviço está no meio de `agir`
 
     def trabalhar(self) -> None:
         """Dá a vez a um serviço depois do outro."""
@@ -103,16 +106,19 @@ class LojaSaga(LojaSimulada):
 
     def _dar_a_vez(self, servico: Servico, fila: "FilaSimulada") -> None:
         """Faz o que o laço de mensageria/consumidor.py faz."""
+        self.levantada = None
         try:
             if fila.conexao_nova:
                 fila.conexao_nova = False
                 self.recuperar(servico, fila)
             servico.dar_uma_volta(fila)
             self.contar_efeito()  # se o código segurou uma morte, ela acontece agora
+            if self.levantada:
+                self.segurou = servico.nome
         except PublicacaoRecusada:
             self._reconectar(servico.nome)
-        except ProgramaMorto:
-            self.enterrar()
+        except (Exception, SystemExit) as excecao:
+            self.encerrar(excecao, houve_falha=bool(self.levantada))
             self._reiniciar(servico.nome)
             if servico.nome != self.fora_do_ar:
                 self.trazer_de_volta(servico.nome)
@@ -148,6 +154,18 @@ class LojaSaga(LojaSimulada):
         """Agora o serviço pode publicar o que respondeu."""
         self.servicos[self.quem].sem_gravar.clear()
         super().depois_de_gravar(em_transacao)
+
+    def _ao_escrever(self, tabela: str) -> None:
+        if self.agindo and self.codigo.do_aluno and self.plano.agora(Falha.ERRO_DO_BANCO):
+            erro = sqlite3.OperationalError("disk I/O error")
+            self.levantar(erro, f"o banco falha no meio de agir, ao escrever em {tabela}")
+        super()._ao_escrever(tabela)
+
+    def levantar(self, excecao: Exception, texto: str) -> NoReturn:
+        """Conta a falha com este texto e levanta a exceção dela no serviço que está rodando."""
+        self.levantada = excecao
+        self.dar_passo(Passo("", self.quem, "problema", texto))
+        raise excecao
 
     def bancos_do_programa(self) -> Iterable[BancoSimulado]:
         """Cada serviço é um programa, com um banco só."""
@@ -193,7 +211,11 @@ class ServicoSimulado(Servico):
     def agir(self, evento: Evento) -> Evento:
         """Age de verdade e lembra que falta gravar."""
         self.loja.ultima_funcao = self.ouve[evento.tipo]
-        resposta = super().agir(evento)
+        self.loja.agindo = True
+        try:
+            resposta = super().agir(evento)
+        finally:
+            self.loja.agindo = False
         self.tratados.add(evento.id)
         passo = passo_de_trabalho(self, evento, resposta)
         if self.banco.in_transaction:
@@ -222,6 +244,7 @@ class FilaSimulada:
         self.nome = nome
         self.esperando = list(esperando)
         self.sem_ack: list[Evento] = []
+        self.com_ack: list[Evento] = []
         self.entregas = 0
         self.conexao_nova = True
 
@@ -249,8 +272,7 @@ class FilaSimulada:
         self._talvez_cair("antes-de-responder")
         self.loja.talvez_morrer("publicar")
         if eventos and self.loja.plano.agora(Falha.PUBLICACAO_RECUSADA):
-            self.loja.dar_passo(Passo("", self.nome, "problema", "o RabbitMQ recusa a publicação"))
-            raise PublicacaoRecusada
+            self.loja.levantar(PublicacaoRecusada(), "o RabbitMQ recusa a publicação")
         for evento in eventos:
             self._conferir_publicacao(evento)
             self.loja.entregar(evento)
@@ -262,8 +284,10 @@ class FilaSimulada:
         for evento in eventos:
             outros = [outro for outro in self.sem_ack if outro.delivery_tag != evento.delivery_tag]
             if len(outros) == len(self.sem_ack):
-                raise CodigoReprovado(f"A fila não esperava o ack de {evento.id}.")
+                causa = "é o segundo ack" if evento in self.com_ack else "ela não fez essa entrega"
+                raise CodigoReprovado(f"A fila não esperava o ack de {evento.id}, porque {causa}.")
             self.sem_ack = outros
+            self.com_ack.append(evento)
             agiu = evento.id in self.loja.servicos[self.nome].tratados
             texto = "ack" if agiu else "ack, sem agir"
             self.loja.dar_passo(Passo(evento.id_do_pedido, self.nome, "ack", texto))

@@ -79,7 +79,7 @@ class Narrador(Observador):
     def esquecer_o_que_falta_gravar(self) -> None:
         """Depois de uma gravação ou de uma morte, nada mais está à espera de um COMMIT."""
         self.por_gravar: list[tuple[Passo, Linha | None]] = []  # o trabalho de um serviço
-        self.tabelas: list[str] = []  # aquelas em que o programa escreveu
+        self.tabelas: dict[str, object] = {}  # {uma em que ele escreveu: o que ela tinha antes}
         self.pilha_da_escrita: list[Linha] = []  # as linhas que levaram à última escrita
 
     def ao_dar_um_passo(self, passo: Passo) -> None:
@@ -99,7 +99,10 @@ class Narrador(Observador):
 
     def ao_escrever(self, tabela: str) -> None:
         """Guarda onde e de que linha."""
-        self.tabelas.append(tabela)
+        if do_servico := self.loja.bancos.get(self.loja.quem):
+            if self.tabelas and not do_servico.escreveu:  # a transação anterior foi desfeita
+                self.esquecer_o_que_falta_gravar()
+            self.tabelas.setdefault(tabela, do_servico.linhas_de(tabela))
         self.pilha_da_escrita = self._pilha()
 
     def ao_gravar(self, em_transacao: bool) -> None:
@@ -108,8 +111,10 @@ class Narrador(Observador):
             return
         for passo, linha in self.por_gravar:
             self._registrar(passo, linha)
-        if self.tabelas and not self.por_gravar:
-            texto = f"grava em {', '.join(dict.fromkeys(self.tabelas))}"
+        linhas_de = self.loja.bancos[self.loja.quem].linhas_de
+        mudaram = [tabela for tabela, antes in self.tabelas.items() if linhas_de(tabela) != antes]
+        if mudaram and not self.por_gravar:
+            texto = f"grava em {', '.join(mudaram)}"
             texto += "" if em_transacao else ", sem transação"
             self._registrar(Passo("", self.loja.quem, "trabalho", texto), None)
         self.esquecer_o_que_falta_gravar()

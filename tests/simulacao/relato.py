@@ -17,8 +17,8 @@ from simulacao.narrador import Registro, Retrato, narrar, retratar
 MAX_LINHAS = 60  # só uma história que anda em círculos chega a tanto
 
 
-def contar(historia: Historia) -> str:
-    """Devolve a história inteira, em linhas de até 79 colunas."""
+def contar(historia: Historia, causas: Iterable[str] = ()) -> str:
+    """Devolve a história inteira, em linhas de até 79 colunas. causas: as frases que a fecham."""
     registros = narrar(historia.loja, historia.plano)
     raias = Raias(historia.loja.raias)
     linhas = [raias.cabecalho()]
@@ -27,7 +27,7 @@ def contar(historia: Historia) -> str:
         linhas += raias.linhas(passo._replace(texto=legivel(passo.texto)), travadas)
     if len(linhas) > MAX_LINHAS:
         linhas[MAX_LINHAS // 2 : -5] = ["(aqui ficam de fora muitos passos)"]
-    frases = [*dizer_o_fim(historia.loja), historia.erro]
+    frases = [*dizer_o_fim(historia.loja), historia.erro, historia.loja.voltou_atras, *causas]
     return "\n".join(linhas + [textwrap.fill(frase, LARGURA) for frase in frases if frase])
 
 

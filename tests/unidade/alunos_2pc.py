@@ -3,6 +3,7 @@
 test_enganos.py põe uma ou duas funções de baixo no lugar das de cima e corrige o arquivo.
 """
 
+import asyncio
 import logging
 import time
 from contextlib import suppress
@@ -21,8 +22,8 @@ def conduzir(pedido, participantes, log):
 
 
 def recuperar(participantes, log):
-    duvidas = sorted({id for participante in participantes for id in participante.promessas()})
-    for id in duvidas:
+    duvidas = [id for participante in participantes for id in participante.promessas()]
+    for id in sorted(set(duvidas)):
         if decidiu(id, duvidas, log):
             confirmar(id, participantes)
         else:
@@ -72,12 +73,17 @@ def confirmar_um_antes_do_log(id, participantes, log):
     log.decidir(id)
 
 
-def abortar_depois_da_decisao(id, participantes):
-    try:
-        for participante in participantes:
-            participante.confirmar(id)
-    except SemResposta:
-        abortar(id, participantes)
+def tentar_tres_vezes_e_abortar(id, participantes):
+    for _ in range(3):
+        with suppress(SemResposta):
+            for participante in participantes:
+                participante.confirmar(id)
+            return
+    abortar(id, participantes)
+
+
+def abortar_se_ninguem_confirmou(id, duvidas, log):
+    return log.decidiu(id) and duvidas.count(id) < 4
 
 
 def contar_o_silencio_como_sim(pedido, participantes):
@@ -148,6 +154,17 @@ def perguntar_duas_vezes(pedido, participantes):
             participante.preparar(pedido)
         except SemResposta:
             participante.preparar(pedido)
+
+
+def confirmar_em_tarefas(id, participantes):
+    async def avisar(participante):
+        participante.confirmar(id)
+
+    async def avisar_todos():
+        if any(await asyncio.gather(*map(avisar, participantes), return_exceptions=True)):
+            raise RuntimeError("o resto fica para a recuperação")
+
+    asyncio.run(avisar_todos())
 
 
 def decidir_com_pausa_e_finally(id, participantes, log):

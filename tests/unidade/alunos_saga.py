@@ -3,6 +3,8 @@
 test_enganos.py põe uma ou duas funções de baixo no lugar das de cima e corrige o arquivo.
 """
 
+from contextlib import suppress
+
 from comum.banco import transacao
 from saga.coreografia import Evento
 
@@ -49,6 +51,16 @@ def ack_so_do_ultimo(servico, fila):
     fila.ack(eventos[-1:])
 
 
+def ack_duas_vezes(servico, fila):
+    fila.ack(fila.receber() * 2)
+
+
+def engolir_os_erros(servico, eventos):
+    with suppress(Exception), transacao(servico.banco):
+        return [agir_uma_vez(servico, evento) for evento in eventos]
+    return []
+
+
 def so_o_primeiro_do_lote(servico, fila):
     eventos = fila.receber()
     fila.publicar(gravar(servico, eventos[:1]))
@@ -65,6 +77,7 @@ def publicar_dentro_da_transacao(servico, fila):
 def calar_na_repeticao(servico, fila):
     eventos = fila.receber()
     novos = [evento for evento in eventos if not servico.anotada(evento.id)]
+    servico.banco.execute("INSERT OR IGNORE INTO respostas VALUES (NULL, NULL, NULL)")  # não grava
     fila.publicar(gravar(servico, novos))
     fila.ack(eventos)
 
@@ -134,11 +147,13 @@ def usar_uma_outbox_propria(servico, fila):
     banco = servico.banco
     banco.executescript("CREATE TABLE IF NOT EXISTS outbox (id, corpo);")
     eventos = fila.receber()
-    with transacao(banco):
-        for evento in eventos:
-            resposta = agir_uma_vez(servico, evento)
-            banco.execute("INSERT INTO outbox VALUES (?, ?)", (resposta.id, resposta.corpo))
-    with transacao(banco):
-        fila.publicar([Evento(*linha) for linha in banco.execute("SELECT * FROM outbox")])
-        banco.execute("DELETE FROM outbox")
+    banco.execute("BEGIN TRANSACTION")
+    for evento in eventos:
+        resposta = agir_uma_vez(servico, evento)
+        banco.execute("INSERT INTO outbox VALUES (?, ?)", (resposta.id, resposta.corpo))
+    banco.execute("COMMIT TRANSACTION")
+    banco.execute("savepoint envio")
+    fila.publicar([Evento(*linha) for linha in banco.execute("SELECT * FROM outbox")])
+    banco.execute("DELETE FROM outbox")
+    banco.execute("release savepoint envio;")
     fila.ack(eventos)

@@ -46,13 +46,14 @@ def linha_de(funcao, trecho):
         ),
         (
             {"decidir": no_2pc.esquecer_sem_ouvir_todos, "decidiu": no_2pc.ignorar_o_que_terminou},
-            "uma mensagem se perde",
+            "a chamada de confirmar se perde",
         ),
         ({"decidir": no_2pc.confirmar_um_antes_do_log}, "que ia gravar no log"),
-        ({"confirmar": no_2pc.abortar_depois_da_decisao}, "abortar (em vão)"),
+        ({"confirmar": no_2pc.tentar_tres_vezes_e_abortar}, r"abortar \(em vão.*não tem volta"),
+        ({"decidiu": no_2pc.abortar_se_ninguem_confirmou}, "não tem volta"),
         ({"confirmar": no_2pc.abortar}, "deveria ter ficado concluido"),
         ({"confirmar": no_2pc.confirmar_sem_parar}, "não termina"),
-        ({"votar": no_2pc.contar_o_silencio_como_sim}, "uma mensagem se perde"),
+        ({"votar": no_2pc.contar_o_silencio_como_sim}, "a chamada de preparar se perde"),
         ({"votar": no_2pc.so_ouvir_o_ultimo_voto}, "foi concluído, e Estoque não tem nada"),
         ({"votar": no_2pc.passar_o_pedido_no_lugar_do_id}, "recebe o id"),
         ({**INSISTE, "decidiu": no_2pc.uma_decisao_para_todas_as_duvidas}, "--sem-recuperar"),
@@ -61,10 +62,12 @@ def linha_de(funcao, trecho):
         ({"processar_lote": na_saga.ack_primeiro}, "ack, sem agir"),
         ({"processar_lote": na_saga.ack_num_finally}, "recusa a publicação"),
         ({"processar_lote": na_saga.ack_so_do_ultimo}, "não deu o ack"),
+        ({"processar_lote": na_saga.ack_duas_vezes}, "é o segundo ack"),
+        ({"gravar": na_saga.engolir_os_erros}, "o banco falha.*Estoque segurou a exceção"),
         ({"processar_lote": na_saga.so_o_primeiro_do_lote}, "p-2 fica pendente."),
         ({"processar_lote": na_saga.publicar_dentro_da_transacao}, "antes do COMMIT"),
         ({"gravar": na_saga.devolver_as_perguntas}, "pedido.criado, que é um evento de Pedidos"),
-        ({"processar_lote": na_saga.calar_na_repeticao}, "acha anotado"),
+        ({"processar_lote": na_saga.calar_na_repeticao}, "acha anotado(?!.*grava em).*Richardson"),
         ({"agir_uma_vez": na_saga.anotar_com_o_id_do_pedido}, "p-1:pedido.criado na chave"),
         ({"gravar": na_saga.gravar_sem_transacao}, "grava em produtos, sem transação"),
         ({"gravar": na_saga.anotar_em_outra_transacao}, "recebe pedido.criado de novo"),
@@ -74,7 +77,7 @@ def linha_de(funcao, trecho):
 )
 def test_um_engano_e_reprovado_com_o_passo_que_o_explica(corrigir_com, trocas, esperado):
     relato = corrigir_com(**trocas)
-    assert esperado in relato.replace("\n", " ")
+    assert re.search(esperado, relato.replace("\n", " "))
     assert relato.count("▲") <= len(re.findall(" × ", relato))  # só volta quem caiu
     assert ("termina com um erro" in relato) == ("Error" in relato)
 
@@ -106,6 +109,8 @@ def test_um_confirmar_que_a_morte_impediu_nao_e_desenhado(corrigir_com):
     [
         ("\ndef conduzir(pedido participantes):", "minha.py, linha 2"),
         ("try:\n    pass\nexcept:\n    pass", "minha.py, linha 3: este except"),
+        ("import threading\nthreading.Thread().start()", "não roda threads"),
+        ("def recuperar(todos, log):\n    todos[0].banco.close()", "não consegue rodar minha.py"),
     ],
 )
 def test_um_arquivo_que_nao_tem_como_rodar_e_recusado_com_a_linha(tmp_path, texto, esperado):
@@ -123,6 +128,7 @@ def test_um_arquivo_que_nao_tem_como_rodar_e_recusado_com_a_linha(tmp_path, text
         },
         {"votar": no_2pc.perguntar_duas_vezes},
         INSISTE,
+        {"confirmar": no_2pc.confirmar_em_tarefas},
         {"decidir": no_2pc.decidir_com_pausa_e_finally},
         {"processar_lote": na_saga.um_evento_de_cada_vez},
         {"processar_lote": na_saga.usar_uma_outbox_propria},

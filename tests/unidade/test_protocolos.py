@@ -8,7 +8,7 @@ from comum.opcoes import QuemCai
 from comum.veredito import estado_em_json, situacao
 from programas import compra
 from simulacao import loja_2pc, loja_saga
-from simulacao.busca import Plano
+from simulacao.busca import Falha, Plano
 from simulacao.casos import DE_UM_PEDIDO, SALDO_PARA_UM_SO, UM_VAI_E_OUTRO_VOLTA, Caso
 from simulacao.correcao import exigir_que_de_certo
 from simulacao.juiz import tentar
@@ -53,6 +53,12 @@ def test_o_mesmo_pedido_deixa_as_duas_lojas_no_mesmo_estado(pedido, fim):
     assert [tentar(loja, Plano()).erro for loja in lojas] == ["", ""]
     assert situacao(lojas[0].bancos, "p-1") == fim
     assert estado_em_json(lojas[0].bancos) == estado_em_json(lojas[1].bancos)
+
+
+@pytest.mark.parametrize("ponto, perdida", [(4, "a chamada"), (6, "a resposta")])
+def test_a_historia_diz_que_mensagem_se_perdeu(ponto, perdida):
+    registros = narrar(DO_2PC(DE_UM_PEDIDO["sucesso"]), Plano({ponto: Falha.SILENCIO}))
+    assert registros[1].passo.texto == f"{perdida} de preparar se perde"
 
 
 def test_quem_caiu_depois_do_sim_nao_obedece_a_um_abortar():
