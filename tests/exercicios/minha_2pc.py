@@ -20,8 +20,9 @@ Quando uma chamada termina, o que ela fez já está no disco. Sem uma promessa d
 ser cancelado, quando alguém chama o `preparar` dele.
 
 Um participante também pode cair. Aí, qualquer uma das quatro chamadas levanta SemResposta, e você
-não sabe se ela fez efeito. A chamada seguinte funciona. Você pode insistir, deixar o participante
-para o `recuperar` da próxima execução, ou deixar a exceção encerrar o programa.
+não sabe se ela fez efeito. Ele volta, mas pode levar muitas chamadas. Você pode insistir, deixá-lo
+para o `recuperar` da próxima execução, ou deixar a exceção encerrar o programa. Só não pode mandar
+abortar um pedido depois de gravar CONFIRMAR no log ou de mandar alguém confirmar.
 
 O `log` é um texto que resiste a qualquer falha:
 

@@ -9,8 +9,8 @@ estava sem ack. O RabbitMQ também pode perder tudo. Nesse caso, a loja publica 
 pedido.criado de cada pedido pendente, e a saga precisa andar de novo a partir dele.
 
     fila.receber()          A lista dos eventos que chegaram (um lote), ou [] se não há mais nenhum.
-                            Enquanto o serviço vive, a fila não repete uma entrega. Mas um evento
-                            publicado duas vezes chega duas vezes, talvez no mesmo lote.
+                            Um evento sem ack só volta depois de um reinício ou de uma reconexão. Um
+                            que foi publicado duas vezes chega duas vezes, talvez no mesmo lote.
     fila.publicar(eventos)  Manda cada evento da lista a quem o ouve. Não tem volta. Se o RabbitMQ
                             recusa, levanta uma exceção. Deixe-a passar, porque a loja reconecta e
                             entrega de novo o que estava sem ack.
@@ -19,6 +19,8 @@ pedido.criado de cada pedido pendente, e a saga precisa andar de novo a partir d
 
     servico.agir(evento)             Reserva, cobra, despacha ou compensa, com várias gravações no
                                      banco. Devolve a resposta, um Evento que falta publicar.
+                                     Pode levantar uma exceção no meio, se o banco falha. Deixe-a
+                                     passar, porque o serviço termina e é iniciado de novo.
     servico.anotar(chave, resposta)  Grava um Evento no banco. A chave é um texto ainda não usado.
     servico.anotada(chave)           O Evento que foi gravado com essa chave, ou None.
     servico.agir_uma_vez(evento)     Chama a sua função `agir_uma_vez`.
