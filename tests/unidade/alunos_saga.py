@@ -128,7 +128,10 @@ def esbarrar_num_check(servico, evento):
 
 def um_evento_de_cada_vez(servico, fila):
     for evento in fila.receber():
-        fila.publicar(gravar(servico, [evento]))
+        servico.banco.execute("savepoint evento")
+        resposta = agir_uma_vez(servico, evento)
+        servico.banco.execute("release savepoint evento;")
+        fila.publicar([resposta])
         fila.ack([evento])
 
 
@@ -152,8 +155,7 @@ def usar_uma_outbox_propria(servico, fila):
         resposta = agir_uma_vez(servico, evento)
         banco.execute("INSERT INTO outbox VALUES (?, ?)", (resposta.id, resposta.corpo))
     banco.execute("COMMIT TRANSACTION")
-    banco.execute("savepoint envio")
-    fila.publicar([Evento(*linha) for linha in banco.execute("SELECT * FROM outbox")])
-    banco.execute("DELETE FROM outbox")
-    banco.execute("release savepoint envio;")
+    with transacao(banco):
+        fila.publicar([Evento(*linha) for linha in banco.execute("SELECT * FROM outbox")])
+        banco.execute("DELETE FROM outbox")
     fila.ack(eventos)
