@@ -153,7 +153,7 @@ def morte_de(historia: Historia) -> Registro | None:
 def linhas_fatais(todas: list[Historia], quem: str) -> str:
     """Diz de que linha a que linha estão as mortes deste programa que dão errado."""
     mortes = filter(None, (morte_de(historia) for historia in todas if historia.erro))
-    linhas = [morte.linha.numero for morte in mortes if morte.linha and morte.passo.de == quem]
+    linhas = [morte.linha for morte in mortes if morte.linha and morte.passo.de == quem]
     if not linhas:
         return f"Dá errado se {quem.capitalize()} morre."
     primeira, ultima = min(linhas), max(linhas)

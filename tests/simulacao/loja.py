@@ -141,10 +141,6 @@ class LojaSimulada(ABC):
         """Devolve os ids dos eventos que a fila desta raia guarda. Só a saga tem filas."""
         return []
 
-    def anotadas(self, raia: str) -> list[str]:
-        """Devolve os ids das respostas que esta raia anotou. Só a saga anota."""
-        return []
-
     # --- o que acontece com um programa ---
 
     def contar_efeito(self) -> None:

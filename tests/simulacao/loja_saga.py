@@ -180,10 +180,6 @@ class LojaSaga(LojaSimulada):
         fila = self.filas[raia]
         return [evento.id for evento in fila.sem_ack + fila.esperando]
 
-    def anotadas(self, raia: str) -> list[str]:
-        """Devolve os ids das respostas que esta raia anotou."""
-        return [id for (id,) in self.bancos[raia].execute("SELECT evento FROM respostas")]
-
 
 class ServicoSimulado(Servico):
     """Um serviço que acabou de ser iniciado, com as funções do código à prova."""

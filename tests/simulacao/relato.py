@@ -35,7 +35,7 @@ def dizer_o_fim(loja: LojaSimulada) -> list[str]:
     """Depois de uma história, devolve uma frase para cada pedido e uma para as contas."""
     retrato = retratar(loja)
     frases = []
-    for id, fim in retrato.raias["pedidos"].guarda.items():
+    for id, fim in retrato.fins.items():
         frases.append(f"{dizer_pedido(loja.pedidos[id])}, e {id} fica {fim}.")
     return [*frases, dizer_as_contas(retrato)]
 

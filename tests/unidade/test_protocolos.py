@@ -71,9 +71,8 @@ def test_quem_caiu_depois_do_sim_nao_obedece_a_um_abortar():
 def test_quando_pedidos_mostra_o_fim_no_2pc_ninguem_mais_tem_travas(cenario):
     loja = DO_2PC(DE_UM_PEDIDO[cenario])
     for registro in narrar(loja):
-        raias = registro.retrato.raias
-        if raias["pedidos"].guarda["p-1"] != "pendente":
-            assert not any(raia.travas for raia in raias.values())
+        if registro.retrato.fins["p-1"] != "pendente":
+            assert not any(raia.travas for raia in registro.retrato.raias.values())
 
 
 def test_um_estorno_e_uma_linha_e_compensar_de_novo_nao_devolve_mais_nada():
