@@ -21,7 +21,7 @@ FORMATO_DA_URL = r"""(?ix) amqps?://
 NINGUEM_RESPONDE = "ninguém responde"
 SEM_MEMORIA = "ele está com pouca memória ou pouco espaço em disco"
 DEMOROU = "a resposta não chegou a tempo"
-MOTIVOS: dict[type[BaseException], str] = {  # só o que uma turma costuma encontrar
+MOTIVOS: dict[type[BaseException], str] = {  # só os casos previsíveis numa aula
     ConnectionRefusedError: NINGUEM_RESPONDE,
     socket.gaierror: "não achei uma máquina com esse nome. Confira RABBITMQ_URL",
     exceptions.StreamLostError: "a conexão caiu",

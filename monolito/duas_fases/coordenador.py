@@ -1,7 +1,7 @@
 """O coordenador do Two-Phase Commit, a confirmação em duas fases (2PC).
 
-Só o coordenador decide, e só o log sabe o que ele decidiu. O log guarda apenas os CONFIRMAR, então
-um pedido que não está no log é abortado. É a presunção de aborto (Mohan, Lindsay e Obermarck,
+Só o coordenador decide, e só o log sabe o que ele decidiu. O log guarda apenas os CONFIRMAR, e a
+recuperação aborta o pedido que não acha ali. É a presunção de aborto (Mohan, Lindsay e Obermarck,
 "Transaction Management in the R* Distributed Database Management System", ACM TODS 11(4), 1986).
 
 E se um participante não responde? Antes da decisão, o silêncio conta como NÃO. Depois dela, o

@@ -86,7 +86,7 @@ DEGRAUS = [
         pergunta="Carla pede 1 caneca, e Envio não atende o CEP dela. Quanto ela paga?",
     ),
     Degrau(
-        "primeiro todos prometem, e só depois alguém age",
+        "todos prometem, e o COMMIT fica para depois",
         prometer_e_cumprir,
         ComPromessas,
         diferenca="o log fica vazio, então quem volta aborta toda promessa.",

@@ -8,7 +8,6 @@ from urllib.parse import unquote
 
 import pytest
 
-from capitulos import CAPITULOS
 from comum.pasta import RAIZ
 from comum.terminal import MORTO
 from programas import LANCADOR, PRAZO, esperar
@@ -27,7 +26,7 @@ INSTALAR = "sh microsservicos/instalar.sh && .venv/bin/"  # .ci/run é quem roda
 
 def ancoras(arquivo):
     if arquivo.suffix == ".html":
-        return [f"capitulo={id}" for id in ("resumo", *(capitulo.id for capitulo in CAPITULOS))]
+        return re.findall(r'<a href="#(capitulo=.*?)"', arquivo.read_text("utf-8"))
     titulos = re.findall(r"^#+ (.*)", arquivo.read_text("utf-8"), re.M)
     return [re.sub(r"[^\w -]", "", titulo.lower()).replace(" ", "-") for titulo in titulos]
 
@@ -42,7 +41,7 @@ def test_os_links_levam_a_algum_lugar(documento):
         assert not ancora or ancora in ancoras(destino), link
 
 
-@pytest.mark.parametrize("documento", ["monolito/README.md", "microsservicos/README.md"])
+@pytest.mark.parametrize("documento", COM_COMANDOS[:3])
 def test_cada_trecho_esta_no_arquivo_do_link_que_vem_antes_dele(documento):
     origem = RAIZ / documento
     *pedacos, _ = re.split(r"```python\n(.*?)```", origem.read_text("utf-8"), flags=re.S)
