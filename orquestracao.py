@@ -83,6 +83,7 @@ class Lancador:
         self.opcoes = opcoes
         self.pasta = pasta
         self.processos: dict[str, subprocess.Popen[bytes]] = {}
+        self.ja_iniciados: set[str] = set()
         self.vai_cair: subprocess.Popen[bytes] | None = None  # o que recebeu --falha QUANDO
         self.digitado: SimpleQueue[str] = SimpleQueue()
         self.parar = False
@@ -186,21 +187,22 @@ class Lancador:
         return self.executar(*ENVIAR, *palavras, com_pipe=self.opcoes.arquivo is None).wait()
 
     def iniciar_servicos(self) -> None:
-        """Inicia, em ordem, os que você ainda não iniciou. Só nesta vez alguém recebe --falha."""
-        quem, quando = self.opcoes.falha or ("", "")
-        for nome in [nome for nome in SERVICOS if nome not in self.processos]:
-            if nome != quem:
+        """Inicia, em ordem, os que você ainda não iniciou, menos o de um --falha sem QUANDO."""
+        for nome in [nome for nome in SERVICOS if nome not in self.ja_iniciados]:
+            if self.opcoes.falha == (nome, ""):
+                dizer(f"{nome} está fora do ar. Para ele voltar, digite {nome}", "vermelho")
+            else:
                 self.iniciar(nome)
-            elif quando:
-                self.iniciar(nome, "--falha", quando)
-                self.vai_cair = self.processos[nome]
-        if quem and quem not in self.processos:
-            dizer(f"{quem} está fora do ar. Para ele voltar, digite {quem}", "vermelho")
 
-    def iniciar(self, nome: str, *opcoes: str) -> None:
-        """Inicia um dos PROGRAMAS."""
-        passo = ["--passo"] if self.opcoes.passo and nome in SERVICOS else []
-        self.processos[nome] = self.executar(*PROGRAMAS[nome], *passo, *opcoes)
+    def iniciar(self, nome: str) -> None:
+        """Inicia um dos PROGRAMAS. Um serviço só recebe --falha na primeira vez."""
+        comando = PROGRAMAS[nome] + (["--passo"] if self.opcoes.passo and nome in SERVICOS else [])
+        quem, quando = self.opcoes.falha or ("", "")
+        if nome == quem and quando and nome not in self.ja_iniciados:
+            self.processos[nome] = self.vai_cair = self.executar(*comando, "--falha", quando)
+        else:
+            self.processos[nome] = self.executar(*comando)
+        self.ja_iniciados.add(nome)
         if nome == "rabbitmq":
             Thread(target=self.ouvir_o_rabbitmq, args=[self.processos[nome]], daemon=True).start()
 

@@ -92,15 +92,17 @@ def test_pagamentos_cai_no_2pc(maquina, quando, fim, travado, paga_na_volta):
 
 
 @pytest.mark.parametrize(
-    "quando, estado, pagou",
+    "quando, digitado, estado, pagou",
     [
-        ("antes-de-gravar", "p-1 pendente", False),
-        ("antes-de-responder", "p-1 pendente", True),
-        ("depois-de-responder", "p-1 concluido", True),
+        ("antes-de-gravar", "", "p-1 pendente", False),
+        ("antes-de-responder", "", "p-1 pendente", True),
+        ("antes-de-responder", "pagamentos", "p-1 pendente", True),
+        ("depois-de-responder", "", "p-1 concluido", True),
     ],
 )
-def test_pagamentos_cai_na_saga(maquina, quando, estado, pagou):
-    lancador = maquina.iniciar(f"{LANCADOR} --falha pagamentos:{quando}", ate="pagamentos morreu")
+def test_pagamentos_cai_na_saga(maquina, quando, digitado, estado, pagou):
+    lancador = maquina.iniciar(f"{LANCADOR} --falha pagamentos:{quando}")
+    lancador.digitar(digitado, ate="pagamentos morreu")  # digita antes de o RabbitMQ responder
     if quando == "depois-de-responder":
         maquina.esperar_fim()
     lancador.digitar("veredito", ate="^Veredito")
