@@ -19,9 +19,9 @@ CREATE TABLE IF NOT EXISTS clientes (
 CREATE TABLE IF NOT EXISTS lancamentos (  -- tipo: cobranca ou estorno; nenhuma linha é apagada
     pedido TEXT, tipo TEXT, cliente TEXT NOT NULL, total INTEGER NOT NULL,
     PRIMARY KEY (pedido, tipo));
-CREATE VIEW IF NOT EXISTS cobrancas AS  -- as que não foram estornadas
-    SELECT pedido, cliente, total FROM lancamentos c WHERE tipo = 'cobranca' AND NOT EXISTS (
-        SELECT 1 FROM lancamentos WHERE tipo = 'estorno' AND pedido = c.pedido AND total = c.total);
+CREATE VIEW IF NOT EXISTS cobrancas (pedido, cliente, total) AS  -- descontados os estornos
+    SELECT pedido, cliente, sum(CASE tipo WHEN 'estorno' THEN -total ELSE total END) AS resto
+      FROM lancamentos GROUP BY pedido, cliente HAVING resto <> 0 OR sum(tipo = 'estorno') = 0;
 INSERT OR IGNORE INTO clientes VALUES
     ('ana', 1000000, 1000000), ('bruno', 10000, 10000), ('carla', 100000, 100000);
 """

@@ -142,9 +142,12 @@ def partes_de(bancos: Bancos, id: str) -> dict[str, str]:
     """Devolve {nome do banco: o que ele guarda deste pedido}, como {"estoque": "2 livros"}."""
     nomes = [nome for nome in PARTES if nome in bancos]
     partes = {nome: _guardado(bancos, nome, so_de=id).get(id, "nada") for nome in nomes}
-    consulta = "SELECT total FROM lancamentos WHERE pedido = ? AND tipo = 'estorno'"
-    if estorno := bancos["pagamentos"].execute(consulta, (id,)).fetchone():
-        partes["pagamentos"] = f"cobrou e estornou {reais(estorno[0])}"
+    consulta = "SELECT tipo, sum(total) FROM lancamentos WHERE pedido = ? GROUP BY tipo"
+    somas = dict(bancos["pagamentos"].execute(consulta, (id,)))
+    if "estorno" in somas:
+        cobrado, estornado = reais(somas.get("cobranca", 0)), reais(somas["estorno"])
+        cobrou = "cobrou" if cobrado == estornado else f"cobrou {cobrado}"
+        partes["pagamentos"] = f"{cobrou} e estornou {estornado}"
     return partes
 
 

@@ -78,9 +78,8 @@ def test_um_estorno_e_uma_linha_e_compensar_de_novo_nao_devolve_mais_nada():
     loja.servicos["estoque"].ouve["pagamento.estornado"](loja.bancos["estoque"], pedido)
     loja.servicos["pagamentos"].ouve["envio.recusado"](loja.bancos["pagamentos"], pedido)
     assert estado_em_json(loja.bancos) == antes
-    extrato = loja.bancos["pagamentos"].execute(
-        "SELECT tipo, total FROM lancamentos ORDER BY rowid"
-    )
+    consulta = "SELECT tipo, total FROM lancamentos ORDER BY rowid"
+    extrato = loja.bancos["pagamentos"].execute(consulta)
     assert extrato.fetchall() == [("cobranca", 2500), ("estorno", 2500)]
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from comum.veredito import julgar
+from comum.veredito import julgar, mostrar_pedidos
 from simulacao.busca import Plano
 from simulacao.casos import DE_UM_PEDIDO
 from simulacao.loja_2pc import CODIGO_REAL, Loja2PC
@@ -20,7 +20,7 @@ SETE_LIVROS = """UPDATE reservas SET quantidade = 7;
     UPDATE produtos SET quantidade = 93 WHERE produto = 'livro'"""
 BRUNO_PAGOU = """UPDATE lancamentos SET cliente = 'bruno';
     UPDATE clientes SET saldo = inicial - 10000 * (cliente = 'bruno')"""
-ESTORNO_SO_NO_PAPEL = "INSERT INTO lancamentos VALUES ('p-1', 'estorno', 'ana', 10000)"
+ESTORNO_SO_NO_PAPEL = "INSERT INTO lancamentos VALUES ('p-1', 'estorno', 'ana', {})"
 
 
 @pytest.mark.parametrize(
@@ -30,7 +30,9 @@ ESTORNO_SO_NO_PAPEL = "INSERT INTO lancamentos VALUES ('p-1', 'estorno', 'ana', 
         ("estoque", SETE_LIVROS, "estoque FALHA: p-1 deveria ter 2 livros, e tem 7 livros"),
         ("pagamentos", "UPDATE clientes SET saldo = inicial", "dinheiro FALHA: ana"),
         ("pagamentos", BRUNO_PAGOU, "dinheiro FALHA: p-1"),
-        ("pagamentos", ESTORNO_SO_NO_PAPEL, "dinheiro FALHA: ana"),
+        ("pagamentos", ESTORNO_SO_NO_PAPEL.format(10000), "dinheiro FALHA: ana"),
+        ("pagamentos", ESTORNO_SO_NO_PAPEL.format(9000), "de ana, e tem R$ 10,00"),
+        ("pagamentos", ESTORNO_SO_NO_PAPEL.format(9000), "cobrou R$ 100,00 e estornou R$ 90,00"),
         ("pedidos", "UPDATE pedidos SET total = 1", "dinheiro FALHA: p-1"),
         ("envio", "DELETE FROM envios", "atomicidade FALHA: p-1"),
         ("envio", "INSERT INTO envios VALUES ('p-9', '', '')", "atomicidade FALHA: p-9"),
@@ -39,10 +41,11 @@ ESTORNO_SO_NO_PAPEL = "INSERT INTO lancamentos VALUES ('p-1', 'estorno', 'ana', 
         ("pedidos", "UPDATE pedidos SET estado = 'pendente'", "término FALHA: p-1"),
     ],
 )
-def test_cada_erro_e_achado(bancos, banco, sql, erro):
+def test_cada_erro_e_achado_e_dito(bancos, capsys, banco, sql, erro):
     bancos[banco].executescript(sql)
+    mostrar_pedidos(bancos, ["p-1"])
     veredito = julgar(bancos, duvidas={}, podem_esperar=False)
-    assert erro in "\n".join(veredito.linhas())
+    assert erro in capsys.readouterr().out + "\n".join(veredito.linhas())
 
 
 @pytest.mark.parametrize("em_duvida, dito", [("envio", "até aqui"), ("estoque", "FALHA")])
