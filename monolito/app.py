@@ -21,7 +21,7 @@ import pedidos
 from comum.banco import Banco
 from comum.opcoes import DE_PEDIDO, LinhaDeComando, inteiro, ler_pedidos
 from comum.pasta import Pasta
-from comum.pedido import Pedido, PedidoNovo, dar_ids
+from comum.pedido import Pedido, PedidoNovo, dar_ids, existe
 from comum.terminal import POUCOS, abreviar, configurar_terminal, dizer, num_terminal, sair_com_erro
 from comum.veredito import Bancos, Duvidas, estado_em_json, julgar, mostrar_pedidos
 from duas_fases.coordenador import Participantes, conduzir, em_duvida, recuperar
@@ -126,14 +126,14 @@ def ocupar(pasta: Pasta) -> Banco:
 def conferir_o_log(pasta: Pasta) -> None:
     """Encerra o programa se o log e os bancos não combinam, porque aí nada pode ser presumido."""
     log = Log(pasta.caminho / LOG)
+    recomecar = pasta.como_recomecar
     with pasta.ler(ESQUEMAS, esperar=True) as bancos:
-        ha_promessas = bool(duvidas_de(bancos))
-        ha_pedidos = bool(bancos["pedidos"].execute("SELECT 1 FROM pedidos LIMIT 1").fetchall())
-    ha_log = log.caminho.exists()
-    if ha_promessas and not ha_log:
-        sair_com_erro(f"há promessas, e o log sumiu. Devolva {log.caminho}. {pasta.como_recomecar}")
-    if ha_log and not ha_pedidos and log.decidiu_algum():  # o p-1 antigo decidiria pelo novo
-        sair_com_erro(f"o log tem decisões, mas os pedidos delas sumiram. {pasta.como_recomecar}")
+        if log.caminho.exists():
+            for id in log.decididos():
+                if not existe(bancos["pedidos"], id):  # um p-2 antigo decidiria pelo p-2 novo
+                    sair_com_erro(f"o log decide pedidos que sumiram, como {id}. {recomecar}")
+        elif duvidas_de(bancos):
+            sair_com_erro(f"há promessas, e o log sumiu. Devolva {log.caminho}. {recomecar}")
 
 
 def participantes_de(bancos: Bancos) -> list[Participante]:

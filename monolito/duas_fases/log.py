@@ -38,9 +38,9 @@ class Log:
         """Procura a linha "ID CONFIRMAR". Um pedido abortado não aparece no log."""
         return f"{id} CONFIRMAR" in self.linhas()
 
-    def decidiu_algum(self) -> bool:
-        """Diz se o log tem a decisão de algum pedido."""
-        return any(re.fullmatch(f"{ID.pattern} CONFIRMAR", linha) for linha in self.linhas())
+    def decididos(self) -> list[str]:
+        """Devolve os ids de todos os pedidos que têm a linha "ID CONFIRMAR"."""
+        return re.findall(f"^({ID.pattern}) CONFIRMAR$", "\n".join(self.linhas()), re.MULTILINE)
 
     def forcar(self, linha: str) -> None:
         """Escreve a linha e espera ela chegar ao disco, a salvo de uma queda de energia."""

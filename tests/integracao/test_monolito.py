@@ -63,15 +63,16 @@ def test_quem_quer_o_produto_de_um_pedido_em_duvida_espera_e_leva_um_nao(maquina
     assert maquina.fins(LOJA) == {"p-1": "pendente", "p-2": "p-1 não soltou livro a tempo"}
 
 
-@pytest.mark.parametrize("apagados, dito", [("*.log", "o log sumiu"), ("*.db*", "sumiram")])
-def test_sem_o_log_ou_sem_os_bancos_nada_e_presumido(maquina, apagados, dito):
+@pytest.mark.parametrize("apagar, dito", [("*.log", "sumiu"), ("*.db*", "p-1"), ("nada", "p-2")])
+def test_sem_o_log_ou_sem_um_pedido_que_ele_decide_nada_e_presumido(maquina, apagar, dito):
     maquina.rodar(f"{MONOLITO} --cair-em 11", MORTO)
     pasta = maquina.dados / LOJA
-    for arquivo in list(pasta.glob(apagados)):
+    (pasta / "coordenador.log").write_text("p-1 CONFIRMAR\np-2 CONFIRMAR\n")  # os bancos só têm p-1
+    for arquivo in list(pasta.glob(apagar)):
         arquivo.unlink()
     for opcao in "--recuperar", "--cair-em 4":
         assert dito in maquina.recusa(f"{MONOLITO} {opcao}")
-    assert not list(pasta.glob(apagados))
+    assert not list(pasta.glob(apagar))
 
 
 def test_so_um_programa_conduz_pedidos_numa_pasta(maquina):
@@ -93,9 +94,8 @@ def test_kill_no_meio_de_muitos_pedidos_nao_deixa_nenhum_pela_metade(maquina, si
 
 @pytest.mark.parametrize("opcao", ["--falha envio:antes-de-gravar", "--cair-em 17"])
 def test_se_ninguem_caiu_a_tela_diz(maquina, opcao):
-    assert re.search(
-        "ninguém (caiu|morreu)", maquina.rodar(f"{MONOLITO} --cenario sem-estoque {opcao}")
-    )
+    tela = maquina.rodar(f"{MONOLITO} --cenario sem-estoque {opcao}")
+    assert re.search("ninguém (caiu|morreu)", tela)
 
 
 def test_um_veredito_que_falha_da_status_1(maquina):

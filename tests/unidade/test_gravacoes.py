@@ -58,13 +58,14 @@ def test_o_log_forca_ao_disco_o_que_achou_e_cada_decisao(tmp_path, monkeypatch):
         (b"p-1 CONF", False),
         (b"\xff\0p-1 CONFIRMAR\n", False),
         (b"xp-1 CONFIRMAR\n", False),
+        (b"p-10 CONFIRMAR\n", False),
         (b"p-1 CONFIRMAR\x0c?\n", False),
     ],
 )
 def test_so_uma_linha_inteira_decide_e_nenhuma_atrapalha_a_seguinte(tmp_path, conteudo, decide):
     log = Log(tmp_path / "log")
     log.caminho.write_bytes(conteudo)
-    assert log.decidiu("p-1") is decide
+    assert log.decidiu("p-1") is ("p-1" in log.decididos()) is decide
     log.abrir()
     log.decidir("p-2")
     assert (log.decidiu("p-1"), log.decidiu("p-2")) == (decide, True)
