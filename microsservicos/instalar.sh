@@ -1,6 +1,6 @@
 #!/bin/sh
-# Instala o que os serviços e os testes usam: Python, RabbitMQ, SQLite e, em .venv, as bibliotecas
-# de requirements.txt. Ou deixa tudo pronto, ou diz o que falta fazer. Pode rodar quando quiser.
+# Instala o que os serviços e os testes usam: Python, RabbitMQ e, em .venv, as bibliotecas de
+# requirements.txt. Ou deixa tudo pronto, ou diz o que falta fazer. Pode rodar quando quiser.
 
 cd "$(dirname "$0")/.." || exit
 
@@ -25,8 +25,8 @@ tem_rabbitmq() {  # nos lugares em que mensageria/broker_privado.py procura
 # O que conta é o que ficou instalado, e não o status do apt-get. Com a porta 5672 ocupada, por
 # exemplo, ele instala o RabbitMQ e falha só ao ligá-lo.
 conselho="Instale-o com o gerenciador de pacotes (dnf, pacman, Homebrew) e rode de novo"
-if tem_python && tem_rabbitmq && tem sqlite3; then
-    echo "O Python, o RabbitMQ e o SQLite já estão instalados"
+if tem_python && tem_rabbitmq; then  # o shell sqlite3 é opcional e não justifica um sudo
+    echo "O Python e o RabbitMQ já estão instalados"
 elif tem apt-get; then
     conselho="Veja o erro do apt-get acima. Se o sistema está se atualizando, espere e rode de novo"
     sudo=$(command -v sudo)  # um root sem sudo não precisa dele

@@ -152,6 +152,16 @@ def test_sem_o_rabbitmq_instalado_a_linha_aponta_o_readme(isolada):
     assert "README" in isolada.recusa(RABBITMQ)
 
 
+@pytest.mark.so_linux
+def test_com_o_python_e_o_rabbitmq_o_instalador_nao_pede_sudo(maquina):
+    maquina.copiar_projeto()
+    maquina.ambiente["PATH"] = str(maquina.pasta)  # aqui não existe `sqlite3`
+    (maquina.pasta / "dirname").symlink_to("/usr/bin/dirname")
+    for nome in "python3", "rabbitmq-server":
+        (maquina.pasta / nome).touch(0o755)
+    maquina.executar("/bin/sh", "microsservicos/instalar.sh").esperar_linha("já estão instalados")
+
+
 def test_um_python_antigo_e_recusado(maquina):
     maquina.rodar_antes("import sys; sys.version_info = (3, 9, 6)")
     assert "Python 3.10" in maquina.recusa(LANCADOR)
