@@ -6,6 +6,7 @@ outra thread, que chama `_ao_chegar` a cada mensagem.
 
 import json
 import threading
+import time
 from collections import deque
 
 from pika import BasicProperties, Connection
@@ -35,6 +36,7 @@ class Fila:
         self.nome = f"{nome_da_loja}.{servico}"
         self.entregues: deque[Evento] = deque()
         self.chegou_algum = threading.Event()
+        self.hora_de_conferir = 0.0  # quando `esperar` pode conferir a conexão outra vez
         self.canal = conexao.channel()
         declarar(self.canal, nome_da_loja)
         self.recibos = Recibos(self.canal)
@@ -63,10 +65,13 @@ class Fila:
         self.recibos.esperar(len(eventos), self._conferir_conexao)
 
     def esperar(self) -> bool:
-        """Espera um evento por até 0,2 segundo e diz se há algum para receber."""
+        """Espera um pouco por um evento e diz se há algum para receber."""
+        segundos = 0.02 if self.servico == "pedidos" else 0.2  # Pedidos também vigia o seu banco
         self.chegou_algum.clear()
-        if not self.entregues and not self.chegou_algum.wait(timeout=0.2):
+        chegou = self.entregues or self.chegou_algum.wait(timeout=segundos)
+        if not chegou and time.monotonic() >= self.hora_de_conferir:
             self._conferir_conexao()
+            self.hora_de_conferir = time.monotonic() + 0.2
         return bool(self.entregues)
 
     def receber(self) -> list[Evento]:

@@ -86,11 +86,14 @@ def test_um_recibo_com_multiple_serve_para_as_mensagens_anteriores_e_so_para_ela
         recibos.esperar(3, conferir_conexao=lambda: pytest.fail("esperou um recibo que já veio"))
 
 
-def test_um_servico_que_o_rabbitmq_esqueceu_percebe(fila_de):
-    estoque = fila_de("estoque")
-    estoque.canal.basic_cancel("estoque")
+@pytest.mark.parametrize("servico, pausa", [("estoque", 0.2), ("pedidos", 0.02)])
+def test_depois_da_sua_pausa_um_servico_que_o_rabbitmq_esqueceu_percebe(fila_de, servico, pausa):
+    fila = fila_de(servico)
+    fila.chegou_algum = Mock(wraps=fila.chegou_algum)
+    fila.canal.basic_cancel(servico)
     with pytest.raises(SemConexao, match="esqueceu"):
-        esperar(estoque.esperar, "o erro")
+        esperar(fila.esperar, "o erro")
+    fila.chegou_algum.wait.assert_called_with(timeout=pausa)
 
 
 def test_num_cluster_basta_um_endereco_responder(rabbitmq, maquina):
