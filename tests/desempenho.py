@@ -1,13 +1,13 @@
 """Quanto custa uma trava? Passa os mesmos pedidos pelas duas lojas de verdade e mede o tempo.
 
-Tudo acontece numa pasta temporária, e o tempo de iniciar os programas fica de fora.
+O relógio é o mesmo nas duas, e o tempo de iniciar os programas fica de fora. Tudo acontece numa
+pasta temporária dentro do projeto, porque a do sistema pode ficar na memória, e não no disco.
 """
 
 import os
 import sys
 import time
 from argparse import ArgumentParser
-from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
 from statistics import median
@@ -18,6 +18,7 @@ from urllib.parse import urlsplit
 sys.path.insert(1, str(Path(__file__).resolve().parents[1] / "microsservicos"))
 
 from comum.opcoes import inteiro
+from comum.pasta import RAIZ
 from comum.pedido import CENARIOS, PedidoNovo, novo_pedido
 from comum.terminal import configurar_terminal, dizer, sair_com_erro, variavel
 from mensageria.conexao import URL_PADRAO, ler_enderecos
@@ -29,6 +30,7 @@ from servico_pedidos import OUVE, TABELAS, gravar_pedidos
 
 CLIENTES = 40
 LATENCIA = 10  # milissegundos
+PAUSA = 0.005  # segundos entre duas consultas à loja; é o erro de cada medida
 GRAVACOES = 9  # as forçadas de um pedido no 2PC: 2n + 1, com n = 4 participantes
 CEP = "01310-100"
 MESMO_PRODUTO = [novo_pedido(f"cliente-{n}", "produto-0", 1, CEP) for n in range(CLIENTES)]
@@ -48,7 +50,8 @@ def main() -> None:
     url = variavel("RABBITMQ_URL") or URL_PADRAO
     url_lenta = atrasar(url)
     os.environ["LOJA"] = ""  # cada medida é uma loja nova
-    with TemporaryDirectory(ignore_cleanup_errors=True) as pasta, Maquina(Path(pasta)) as maquina:
+    temporaria = TemporaryDirectory(prefix="dados-", dir=RAIZ, ignore_cleanup_errors=True)
+    with temporaria as pasta, Maquina(Path(pasta)) as maquina:
         exigir_o_rabbitmq(maquina)
         medir_a_espera(maquina, url_lenta)
         if quantos:
@@ -66,8 +69,8 @@ def exigir_o_rabbitmq(maquina: Maquina) -> None:
 
 def medir_a_espera(maquina: Maquina, url_lenta: str) -> None:
     """Mostra quanto os CLIENTES esperam em cada caso e, ao lado, a conta que explica isso."""
-    dizer(f"{CLIENTES} clientes chegam juntos, e cada mensagem leva {LATENCIA} ms. Até o último:")
-    dizer(f"{'medido':>38}  pedidos × mensagens sob a trava × tempo")
+    dizer(f"{CLIENTES} clientes chegam juntos, e cada mensagem leva {LATENCIA} ms.")
+    dizer(f"{'da chegada ao fim do último pedido':>38}  pedidos × mensagens sob a trava × tempo")
     opcoes = f"--simultaneos {CLIENTES} --latencia {LATENCIA}"
     # A trava dura do SIM de Estoque ao confirmar que chega a ele.
     for caso, programa, pedidos, pela_mesma_trava, mensagens in [
@@ -108,20 +111,21 @@ def atrasar(url: str) -> str:
 
 
 def medir_2pc(maquina: Maquina, comando: str, pedidos: list[PedidoNovo]) -> float:
-    """Devolve os segundos que o monolito leva do fim da recuperação ao último pedido."""
+    """Devolve os segundos que o monolito leva da linha "Recuperação" ao fim do último pedido."""
     abastecer(maquina, MONOLITO, "monolito")
     arquivo = maquina.pasta / "pedidos.txt"
     arquivo.write_text(em_linhas(*pedidos), "utf-8")
     monolito = maquina.iniciar(f'{comando} --arquivo "{arquivo.as_posix()}"')
-    inicio = instante(lambda: "Recuperação" in monolito.tela)
-    fim = instante(lambda: monolito.linhas_com("pedidos$|Veredito|Error"), PRAZO + len(pedidos))
+    esperar(lambda: "Recuperação" in monolito.tela, "a recuperação", pausa=PAUSA)
+    inicio = time.perf_counter()
+    fim = hora_do_fim(maquina, monolito, "monolito", len(pedidos))
     conferir(maquina, monolito, "monolito", len(pedidos))
     monolito.wait(PRAZO)
     return fim - inicio
 
 
 def medir_saga(maquina: Maquina, pedidos: list[PedidoNovo], url: str) -> float:
-    """Devolve os segundos que os serviços levam para concluir todos os pedidos."""
+    """Devolve os segundos que a saga leva da chegada dos pedidos ao fim do último."""
     abastecer(maquina, LANCADOR, "microsservicos")
     maquina.ambiente["RABBITMQ_URL"] = url
     lancador = maquina.iniciar(f"{LANCADOR} --sem-pedido")
@@ -130,10 +134,7 @@ def medir_saga(maquina: Maquina, pedidos: list[PedidoNovo], url: str) -> float:
     with closing(porta.banco):
         inicio = time.perf_counter()
         gravar_pedidos(porta, pedidos)
-        if pedidos in (MESMO_PRODUTO, CADA_UM_O_SEU):  # Pedidos demora até 0,2 s para notá-los
-            inicio = instante(lambda: "pedido.criado" in lancador.tela)
-        pendentes = "SELECT 1 FROM pedidos WHERE estado = 'pendente' LIMIT 1"
-        fim = instante(lambda: not porta.banco.execute(pendentes).fetchall(), PRAZO + len(pedidos))
+        fim = hora_do_fim(maquina, lancador, "microsservicos", len(pedidos))
     lancador.digitar("veredito")
     conferir(maquina, lancador, "microsservicos", len(pedidos))
     lancador.matar()
@@ -161,9 +162,12 @@ def abastecer(maquina: Maquina, programa: str, loja: str) -> None:
     maquina.sql(f"{loja}/pagamentos", f"INSERT INTO clientes VALUES {clientes}")
 
 
-def instante(condicao: Callable[[], object], prazo: float = PRAZO) -> float:
-    """Espera a condição e devolve a hora, em segundos, com um erro de uns 5 milissegundos."""
-    esperar(condicao, "o fim da medida", prazo, pausa=0.005)
+def hora_do_fim(maquina: Maquina, programa: Programa, loja: str, pedidos: int) -> float:
+    """Devolve a hora, em segundos, em que Pedidos tem o fim de todos ou o programa dá erro."""
+    consulta = f"""SELECT 1 FROM pedidos WHERE rowid = {pedidos}  -- o último já foi gravado
+                      AND NOT EXISTS (SELECT 1 FROM pedidos WHERE estado = 'pendente')"""
+    banco, prazo = f"{loja}/pedidos", PRAZO + pedidos
+    esperar(lambda: maquina.sql(banco, consulta) or programa.poll(), "o fim de todos", prazo, PAUSA)
     return time.perf_counter()
 
 

@@ -127,8 +127,8 @@ CONSULTAR = 'banco.execute("SELECT 1 FROM desistencias WHERE pedido = :id", pedi
             {ANOTAR: """banco.execute("REPLACE INTO envios VALUES (:id, '', 'fora')", pedido)"""},
             "tem uma linha 'fora' em envios",
         ),
-        ({ANOTAR: 'pedido["numero"]'}, "servico_envio.py, linha 33, em desistir: KeyError"),
-        ({"desistencia.anotada": "desistencia.ok"}, "linha 31, na função.*não está na tabela"),
+        ({ANOTAR: 'pedido["numero"]'}, "envio.py, pedido..numero.., em desistir: KeyError"),
+        ({"desistencia.anotada": "desistencia.ok"}, "def desistir.*, na função.*não está na tab"),
         ({"CREATE TABLE IF NOT EXISTS desi": "CREATE TABLE desi"}, "TABELAS.*already exists"),
         (
             {"TEXT NOT NULL);": "TEXT NOT NULL); DROP TABLE IF EXISTS desistencias;"},
@@ -141,7 +141,9 @@ def test_um_engano_num_servico_e_contado_como_foi(maquina, trocas, esperado):
     for antes, depois in trocas.items():
         maquina.editar(ENVIO, antes, depois)
     tela = python(maquina, "-m", "pytest", "tests/exercicios/test_desistencia.py", status=1)
-    assert re.search(esperado, tela.replace("\n", " "))
+    linhas = (maquina.projeto / ENVIO).read_text("utf-8").splitlines()
+    com_o_codigo = re.sub(r"linha\s(\d+)(?=,)", lambda n: linhas[int(n[1]) - 1].strip(), tela)
+    assert re.search(esperado, com_o_codigo.replace("\n", " "))
 
 
 @pytest.mark.longo
@@ -163,12 +165,14 @@ def test_um_engano_num_servico_novo_e_dito(maquina, exercicio, arquivo, antes, d
 
 
 @pytest.mark.longo
-def test_o_benchmark_mede_as_duas_lojas(maquina, rabbitmq):
+def test_o_benchmark_mede_as_duas_lojas_e_conta_a_demora_de_pedidos(maquina, rabbitmq):
+    demora = "if eventos:\n            import time; time.sleep(0.5)"  # antes do pedido.criado
+    maquina.editar("microsservicos/saga/servico.py", "if eventos:", demora)
     tela = python(maquina, "tests/desempenho.py", "--pedidos", "200")
     assert re.findall(r"(\w+) +\d+ pedidos por segundo", tela) == ["2PC", "saga"]
     medidas = re.findall(r"^  (?:2PC|saga) .*? ([\d.]+) s  ", tela.replace(",", "."), re.M)
     mesmo_produto, por_ultimo, _, na_saga, _ = map(float, medidas)
-    assert mesmo_produto >= 4 and mesmo_produto > por_ultimo >= 0.8 and na_saga >= 0.05
+    assert mesmo_produto >= 4 and mesmo_produto > por_ultimo >= 0.8 and na_saga >= 0.55
     assert cabe_na_tela(tela)
 
 
@@ -188,8 +192,10 @@ def test_sem_o_rabbitmq_o_benchmark_diz_por_que(maquina):
 
 @pytest.mark.longo
 @pytest.mark.so_linux
-def test_depois_de_um_ctrl_c_nada_do_benchmark_fica_rodando(isolada):
+def test_o_benchmark_grava_no_projeto_e_depois_de_um_ctrl_c_nada_fica_rodando(isolada):
+    isolada.copiar_projeto()
     benchmark = isolada.executar(sys.executable, "tests/desempenho.py")
     esperar(lambda: isolada.processos("servico_envio"), "a saga")
+    assert list(isolada.projeto.glob("dados-*"))
     benchmark.send_signal(signal.SIGINT)
     esperar(lambda: not isolada.processos(), "o fim de todos os programas")
