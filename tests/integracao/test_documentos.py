@@ -77,9 +77,8 @@ class Leitor:
     def rodar(self, argumentos, linha):
         """Roda um comando até o fim ou, se é um que fica rodando, só o inicia."""
         programa = self.maquina.executar(sys.executable, *argumentos)
-        if re.search(f"{LANCADOR}|microsservicos/", linha) and not re.search(
-            "limpar|concluir", linha
-        ):
+        da_saga = re.search(f"{LANCADOR}|microsservicos/", linha)
+        if da_saga and not re.search("limpar|concluir", linha):
             self.rodando.append(programa)
             if LANCADOR in linha:
                 self.lancador = programa

@@ -87,9 +87,7 @@ def test_kill_com_a_fila_cheia_nao_perde_nem_repete_nada(maquina, mortes):
     for nome in islice(cycle(SERVICOS), mortes):
         setas = len(servicos[nome].linhas_com("[◄►]"))
         maquina.rodar(f"{ENVIAR} --pedidos 300")
-        servicos[nome].esperar_linha(
-            "[◄►]", vezes=setas + 1
-        )  # desenha um instante antes de publicar
+        servicos[nome].esperar_linha("[◄►]", vezes=setas + 1)  # desenha logo antes de publicar
         servicos[nome].matar()
         servicos[nome] = maquina.iniciar_servico(nome)
     maquina.esperar_fim()
