@@ -1,12 +1,15 @@
 """Os mesmos pedidos e a mesma falha, nos dois programas de verdade e na página."""
 
 import re
+import sys
+from itertools import chain, zip_longest
 
 import pytest
 
-from comum.opcoes import QuemCai
-from lados import na_saga, no_2pc
-from programas import LANCADOR, MONOLITO
+from capitulos import CAPITULOS
+from comum.terminal import MORTO
+from e_se import casos
+from programas import LANCADOR, MONOLITO, esperar
 from simulacao.narrador import narrar
 
 pytestmark = pytest.mark.usefixtures("rabbitmq")
@@ -37,37 +40,20 @@ def test_mil_pedidos_para_cem_livros_vendem_cem(maquina, comando, loja):
     assert set(maquina.fins(loja).values()) == {"concluido", "estoque insuficiente"}
 
 
-def fins_da_pagina(lado):
-    guarda = narrar(lado.loja)[-1].retrato.raias["pedidos"].guarda
-    return {id: fim.removeprefix("cancelado: ") for id, fim in guarda.items()}
-
-
 def test_a_disputa_vende_a_ana_no_2pc_e_a_ninguem_na_saga(maquina):
     maquina.rodar(f"{MONOLITO} --cenario disputa")
     lancador = maquina.iniciar(f"{LANCADOR} --sem-pedido")
     lancador.esperar_linha("ouvindo a fila", vezes=4)
     lancador.digitar("disputa", ate="pedido.criado")
     maquina.esperar_fim()
-    no_monolito = {"p-1": "saldo insuficiente", "p-2": "concluido"}
-    nos_servicos = {"p-1": "saldo insuficiente", "p-2": "estoque insuficiente"}
-    assert maquina.fins("monolito") == fins_da_pagina(no_2pc("disputa")) == no_monolito
-    assert maquina.fins() == fins_da_pagina(na_saga("disputa")) == nos_servicos
+    assert maquina.fins("monolito") == {"p-1": "saldo insuficiente", "p-2": "concluido"}
+    assert maquina.fins() == {"p-1": "saldo insuficiente", "p-2": "estoque insuficiente"}
 
 
 def vereditos_da_tela(tela):
     """Devolve, para cada veredito, como está p-1, se Ana pagou e se algo ainda espera."""
     achados = re.findall(r"^(p-1 [a-z].*)\n.*Pagamentos: (.*?);.*\n(Veredito.*)", tela, re.M)
     return [(pedido, pagou != "nada", "espera" in veredito) for pedido, pagou, veredito in achados]
-
-
-def vereditos_da_pagina(criar_lado, quando):
-    """Devolve o mesmo, da história que a página conta."""
-    loja = criar_lado("sucesso", QuemCai("pagamentos", quando)).loja
-    return [
-        (f"p-1 {retrato.raias['pedidos'].guarda['p-1']}", bool(retrato.pagaram), como == "no-meio")
-        for _, _, retrato, como, _ in narrar(loja)
-        if como
-    ]
 
 
 CANCELADO = "p-1 cancelado: Pagamentos não responde"
@@ -88,7 +74,6 @@ def test_pagamentos_cai_no_2pc(maquina, quando, fim, travado, paga_na_volta):
     assert "tudo certo" in maquina.rodar(f"{MONOLITO} --recuperar")
     assert na_queda == (fim, False, travado)
     assert maquina.vendas("monolito")[1] == (10000 if paga_na_volta else 0)
-    assert vereditos_da_pagina(no_2pc, quando) == [na_queda, (fim, paga_na_volta, False)]
 
 
 @pytest.mark.parametrize(
@@ -112,4 +97,30 @@ def test_pagamentos_cai_na_saga(maquina, quando, digitado, estado, pagou):
     na_queda, na_volta = vereditos_da_tela("\n".join(lancador.linhas_com("^p-1 [a-z]|^   |^Vered")))
     assert (na_queda[:2], na_volta[:2]) == ((estado, pagou), ("p-1 concluido", True))
     assert maquina.vendas() == (2, 10000, 1)
-    assert vereditos_da_pagina(na_saga, quando) == [na_queda, na_volta]
+
+
+LADOS = [lado for quem in chain(CAPITULOS, *casos().values()) for lado in quem.lados]
+COM_COMANDOS = {lado.comandos[:2][-1]: lado for lado in LADOS if lado.comandos}
+
+
+@pytest.mark.longo
+@pytest.mark.parametrize("lado", COM_COMANDOS.values(), ids=COM_COMANDOS)
+def test_os_comandos_da_pagina_param_onde_a_historia_dela_para(maquina, lado):
+    primeiro, *outros = [comando.removeprefix("python ") for comando in lado.comandos]
+    if not outros:  # um degrau, que escolhe a própria história
+        maquina.terminar(maquina.executar(sys.executable, *primeiro.split()), entrada="\n" * 9)
+        return
+    maquina.rodar(primeiro)
+    loja = "monolito" if MONOLITO in primeiro else "microsservicos"
+    paradas = [registro.retrato for registro in narrar(lado.loja) if registro.desfecho]
+    for comando, retrato in zip_longest(outros, paradas):
+        if loja == "monolito":
+            maquina.rodar(comando, MORTO if "--cair-em" in comando else 0)
+        elif comando:
+            lancador = maquina.iniciar(comando, ate="morreu" if lado.digitar else "● pedido")
+        else:
+            lancador.digitar(lado.digitar, ate="ouvindo a fila")
+        fins = {id: fim.removeprefix("cancelado: ") for id, fim in retrato.fins.items()}
+        vendas = sum(retrato.sairam.values()), sum(retrato.pagaram.values()), retrato.pacotes
+        fim = fins, vendas
+        esperar(lambda fim=fim: (maquina.fins(loja), maquina.vendas(loja)) == fim, str(fim))
