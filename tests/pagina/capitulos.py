@@ -237,7 +237,7 @@ QUEDA = Capitulo(
             [descarta a promessa](pagamentos.cartao) e solta a trava."""),
         Legenda(DIREITA, "pagamentos", "queda", """
             Na saga, Pagamentos cobra e cai. Sem o ack,
-            [o evento vai vir de novo](pagamentos.evento), e Ana não pode pagar duas vezes. É por
+            [o evento vai vir de novo](pagamentos.evento), e Ana não deve pagar duas vezes. É por
             isso que todo setor [anota o evento e a resposta](pagamentos.anotacao) no mesmo COMMIT
             do trabalho."""),
         Legenda(DIREITA, "pagamentos", "releitura", """
@@ -288,12 +288,12 @@ DEPOIS_DO_SIM = Capitulo(
             [o evento sem ack](pagamentos.evento)."""),
         Legenda(DIREITA, *ATE_PARAR, """
             Na volta, Pagamentos [acha a anotação](pagamentos.anotacao) e só repete a resposta.
-            Envio e Pedidos também recebem [um evento repetido](repetido) e fazem o mesmo. Ana paga
-            uma vez, e sai um pacote só."""),
+            Envio e Pedidos, que têm anotações iguais (não desenhadas), fazem o mesmo com
+            [o evento repetido](repetido). Ana paga uma vez, e sai um pacote só."""),
     ],
     resposta="""
         Pagamentos já tinha votado, então o coordenador decide sem ele. Depois, é só
-        [repetir o aviso](pagamentos.aviso) até Pagamentos responder.""",
+        [repetir o aviso](pagamentos.aviso) quando Pagamentos voltar.""",
     saiba_mais="""
         O 2PC garante que todos chegam ao mesmo fim, e não que chegam ao mesmo tempo. Por isso o
         pacote pode sair antes da cobrança. A trava impede que Ana gaste esse saldo enquanto isso.
@@ -314,8 +314,8 @@ SEM_ANOTAR = Capitulo(
              ["python tests/aula/degraus_saga.py 3"]),
     ),
     lojas=(
-        """**Sem o log.** O coordenador cai depois de mandar só Envio confirmar e, na volta, aborta
-        tudo o que está em dúvida.""",
+        """**Sem o log.** O coordenador cai depois do primeiro confirmar, que vai para Envio. Na
+        volta, aborta tudo o que está em dúvida.""",
         """**Sem as anotações**, e sem outra defesa contra uma repetição. Pagamentos cobra e cai
         antes de responder.""",
     ),

@@ -43,11 +43,10 @@ class PalcoDaSaga(PalcoDeSetores):
         return fila.em(Ponto(lugar.centro.x, y), f"{setor}.fila", FUNDO)
 
     def _publicacoes(self) -> Iterator[Peca]:
-        """Devolve uma seta para cada evento publicado. Quando a saga volta, as da ida desbotam."""
-        passos = [p for p in self.historia.passos("evento", "evento-de-volta") if p.para]
-        ida = "palido" if self.historia.passos("evento-de-volta") else "agua"
-        tons = {(p.de, p.para): "roxo" if p.tipo == "evento-de-volta" else ida for p in passos}
-        for (de, para), tom in tons.items():
+        """Devolve uma seta para cada publicação. As da volta tomam o lugar das da ida."""
+        de_volta = self.historia.passos("evento-de-volta")
+        passos, tom = (de_volta, "roxo") if de_volta else (self.historia.passos("evento"), "agua")
+        for de, para in dict.fromkeys((passo.de, passo.para) for passo in passos if passo.para):
             setor, fila = self.lugar(de), self._fila(para)
             distancia, beira = SETORES.index(para) - SETORES.index(de), setor.largura / 2 - 10
             if abs(distancia) == 1:
@@ -56,7 +55,7 @@ class PalcoDaSaga(PalcoDeSetores):
                 caminho = f"M{saida}C{saida.mais(y=-40)} {ponta.mais(y=50)} {ponta.mais(y=9)}"
                 yield seta(tom, caminho, ponta, sentido=-1)
             else:  # dá a volta pela direita e por cima das filas
-                saida, ponta = setor.topo().mais(beira), fila.topo(4)
+                saida, ponta = setor.topo().mais(beira), fila.topo(5).mais(8 - beira)
                 pe = Ponto(self.vista.largura - 6, fila.base().y)
                 caminho = f"M{saida}C{saida.mais(y=-40)} {pe.mais(y=50)} {pe}V{ponta.y - 3}"
                 yield seta(tom, f"{caminho}q0-10-10-10H{ponta.x + 5}q-5 0-5 5", ponta, sentido=1)
@@ -92,11 +91,12 @@ class PalcoDaSaga(PalcoDeSetores):
             raise ValueError(f"na seta de {setor.capitalize()} só cabem duas entregas")
         for posicao, evento in enumerate(eventos):
             repetido = evento in eventos[:posicao]
-            linhas = self._nome("2ª entrega" if repetido else evento, "" if self.largo else "miudo")
-            largura, altura = max(linha.largura for linha in linhas) + 14, 12 + 10 * len(linhas)
-            peca = caixa("vazado", self._tom(evento), largura, altura, *linhas)
+            texto = "veio de novo" if repetido else evento
+            linhas = self._nome(texto, "" if self.largo else "miudo")
+            largura, altura = max(linha.largura for linha in linhas) + 12, 11 + 11 * len(linhas)
+            peca = caixa("faixa", self._tom(evento), largura, altura, *linhas)
             nome = f"{setor}.{'repetido' if repetido else 'recebido'}"
-            yield peca.em(self._fila(setor).base(21 + 35 * posicao), nome, FRENTE)
+            yield peca.em(self._fila(setor).base(22 + 35 * posicao), nome, FRENTE)
 
     def _nome(self, evento: str, classes: str) -> list[Rotulo]:
         """No palco estreito, o nome de um evento se quebra depois do ponto."""

@@ -9,7 +9,7 @@ from html import escape
 from typing import NamedTuple
 
 FUNDO, MEIO, FRENTE = range(3)  # as camadas
-LETRAS = {"miudo": 14, "grande": 18, "titulo": 20}  # o tamanho da letra de cada classe
+LETRAS = {"miudo": 15, "grande": 18, "titulo": 20}  # o tamanho da letra de cada classe
 EM_ARIAL = dict.fromkeys("iíjlftrI .,:!", 28) | {"m": 83, "M": 83}  # larguras, em % da altura
 ICONE = 18  # o lado de um ícone
 
