@@ -21,6 +21,7 @@ COM_COMANDOS = [
 ]
 DOCUMENTOS = [*COM_COMANDOS, ".github/CONTRIBUTING.md", ".gabarito/respostas.md"]
 BLOCO = re.compile(r"^```sh\n(.*?)^```\n(?:```text\n(.*?)^```)?", re.M | re.S)
+SEM_CODIGO = re.compile(r'^ *(#.*|"""[\s\S]*?""")?\n', re.M)  # um trecho pode pular essas linhas
 INSTALAR = "sh microsservicos/instalar.sh && .venv/bin/"  # .ci/run é quem roda o instalador
 
 
@@ -48,8 +49,8 @@ def test_cada_trecho_esta_no_arquivo_do_link_que_vem_antes_dele(documento):
     assert pedacos
     for prosa, trecho in zip(pedacos[::2], pedacos[1::2]):
         arquivo = re.findall(r"\]\((.*?\.py)\)", prosa)[-1]
-        codigo = (origem.parent / arquivo).read_text("utf-8")
-        for parte in trecho.split("...\n"):
+        codigo = SEM_CODIGO.sub("", (origem.parent / arquivo).read_text("utf-8"))
+        for parte in SEM_CODIGO.sub("", trecho).split("...\n"):
             recuos = [textwrap.indent(parte, "    " * niveis) for niveis in range(4)]
             assert any(f"\n{recuado}" in codigo for recuado in recuos), f"{arquivo}: {parte}"
 

@@ -17,5 +17,5 @@ VeriSoft", POPL 1997.) Leia nesta ordem:
     contar          narrador.py    observa uma história e guarda os passos
                     relato.py      desenha os passos nas raias
 
-Ficam de fora três falhas ou mais, duas cópias de um serviço e tudo o que depende do relógio.
+O que ela não tenta está no fim de tests/exercicios/README.md.
 """

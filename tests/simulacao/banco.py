@@ -63,10 +63,11 @@ class BancoSimulado(Banco):
             self.de_verdade(f'DROP TABLE temp."{tabela}"')
         executar_comandos(sqlite3.Cursor(self), self.sql)
 
-    def linhas_de(self, tabela: str) -> list[Any]:
+    def linhas_de(self, tabela: str) -> list[dict[str, Any]]:
         """Devolve o que a tabela tem agora. Uma que não existe não tem nada."""
-        existe = self.de_verdade(f'PRAGMA table_info("{tabela}")').fetchall()
-        return self.de_verdade(f'SELECT * FROM "{tabela}"').fetchall() if existe else []
+        colunas = [nome for _, nome, *_ in self.de_verdade(f'PRAGMA table_info("{tabela}")')]
+        linhas = self.de_verdade(f'SELECT * FROM "{tabela}"') if colunas else []
+        return [dict(zip(colunas, linha)) for linha in linhas]
 
     def _esquecer_as_variaveis(self) -> None:
         for nome in vars(self).keys() - self.atributos:

@@ -8,13 +8,14 @@ import traceback
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from comum.banco import Banco
 from comum.raias import Passo
 from comum.veredito import situacao
 from duas_fases.diagrama import COORDENADOR
 from simulacao.busca import Plano
 from simulacao.juiz import Desfecho, desfecho
 from simulacao.loja import FAZER_O_COMMIT, LojaSimulada, Observador
+
+TABELAS = "SELECT name FROM sqlite_master WHERE type = 'table'"
 
 
 class Raia(NamedTuple):
@@ -149,7 +150,8 @@ def retratar(loja: LojaSimulada) -> Retrato:
     for nome in loja.raias:
         promessas = [id for id, prometeram in duvidas.items() if nome in prometeram]
         provisorio = nome in bancos and bancos[nome].in_transaction
-        tabelas = dict(_tabelas(bancos[nome])) if nome in bancos else {}
+        nomes = bancos[nome].execute(TABELAS).fetchall() if nome in bancos else []
+        tabelas = {tabela: bancos[nome].linhas_de(tabela) for (tabela,) in nomes}
         raias[nome] = Raia(loja.travas(nome), promessas, loja.na_fila(nome), tabelas, provisorio)
     sairam = "SELECT produto, inicial - quantidade AS n FROM produtos WHERE n <> 0"
     pagaram = "SELECT cliente, inicial - saldo AS n FROM clientes WHERE n <> 0"
@@ -162,13 +164,6 @@ def retratar(loja: LojaSimulada) -> Retrato:
         bancos["envio"].execute(pacotes).fetchone()[0],
         list(filter(loja.no_log, loja.pedidos)),
     )
-
-
-def _tabelas(banco: Banco) -> Iterator[tuple[str, list[dict[str, Any]]]]:
-    for (nome,) in banco.execute("SELECT name FROM sqlite_master WHERE type = 'table'").fetchall():
-        linhas = banco.execute(f'SELECT * FROM "{nome}"')
-        colunas = [coluna for coluna, *_ in linhas.description]
-        yield nome, [dict(zip(colunas, linha)) for linha in linhas]
 
 
 def _marcar_avisos_sem_efeito(registros: list[Registro]) -> Iterator[Registro]:
