@@ -6,7 +6,7 @@ from itertools import cycle
 
 import pytest
 
-from capitulos import CAPITULOS
+from capitulos import CAPITULOS, DISPUTA
 from gerar import PAGINA
 from navegador import abrir_navegador
 from programas import esperar
@@ -60,7 +60,7 @@ def test_o_teclado_percorre_o_roteiro_e_cada_parada_cabe_na_janela(pagina, taman
 @pytest.mark.parametrize("tecla, dito, acertos", [("1", "Não foi", 0), ("2", "acertou", 1)])
 def test_a_aposta_e_julgada_e_conta_mesmo_depois_de_recarregar(pagina, tecla, dito, acertos):
     abrir(pagina, "capitulo=disputa")
-    for tecla_apertada in [tecla, *["PageDown"] * (len(CAPITULOS[-1].legendas) + 1)]:
+    for tecla_apertada in [tecla, *["PageDown"] * (len(DISPUTA.legendas) + 1)]:
         pagina.teclar(tecla_apertada)
     assert dito in texto(pagina, "#voz")
     pagina.abrir(pagina.avaliar("location.href"))

@@ -1,7 +1,8 @@
 """A prosa dos capítulos da página. Os passos, os bancos e os placares vêm da simulação.
 
 Para pôr um capítulo, copie um destes, ponha-o em CAPITULOS e rode `python tests/pagina/gerar.py`.
-Em tests/unidade/test_pagina.py, diga como conferir a resposta dele.
+Em tests/unidade/test_pagina.py, diga como conferir a resposta dele. Um capítulo pesa uns 25 kB, e
+esse teste quer a página com até 600. Alguns falam do capítulo anterior, então cuidado com a ordem.
 
 Uma linha em branco separa dois parágrafos, **isto** fica em negrito, e `isto` não é traduzido.
 [Um trecho](estoque.trava envio.voto) acende peças do palco. Sem o setor, `trava` acende a de todos,

@@ -98,14 +98,12 @@ def _svg(vista: Vista, pecas: str) -> str:
 
 def _frases(trechos: list[Trecho], quadro: int) -> str:
     """Devolve o que cada lado fez neste quadro. Um lado que já chegou ao fim não diz nada."""
-    frases = {}
-    for filmagem, quadros, *_ in trechos:
-        if quadro < len(quadros):
-            frases[filmagem.lado.titulo] = dizer_o_passo(filmagem.historia, quadros[quadro])
-    primeira, *outras = frases.values()
-    if len(trechos) == 1 or outras == [primeira]:
-        return em_linha(primeira)
-    return em_linha(" ".join(f"**{titulo}.** {frase}" for titulo, frase in frases.items()))
+    andando = [trecho for trecho in trechos if quadro < len(trecho.quadros)]
+    frases = [dizer_o_passo(t.filmagem.historia, t.quadros[quadro]) for t in andando]
+    if frases == frases[:1] * len(trechos):  # há um lado só, ou os dois fizeram o mesmo
+        return em_linha(frases[0])
+    titulos = [trecho.filmagem.lado.titulo for trecho in andando]
+    return em_linha(" ".join(f"**{titulo}.** {frase}" for titulo, frase in zip(titulos, frases)))
 
 
 def _so_para_ouvir(texto: str) -> str:

@@ -97,7 +97,7 @@ class Palco2PC(PalcoDeSetores):
         return fio(arco + "".join(f"M{ponta}V{y}" for ponta in (saida, *do_meio)))
 
     def _fala(self) -> Iterator[Peca]:
-        """O balão do coordenador fica até ele ter outra coisa a dizer, ou cair."""
+        """O balão do coordenador fica até ele ter outra coisa a dizer."""
         decidiu = self.historia.agora.decididos
         match self.historia.ultimo("rollback", "silencio", "reinicio", "log"):
             case "rollback":

@@ -103,15 +103,14 @@ def _em(capitulo: Capitulo, onde: str) -> Iterator[None]:
 
 def _procurar(legenda: Legenda, filmagem: Filmagem, depois_de: int) -> int:
     """Devolve o número do passo de que a legenda fala. Ela não pode pular um veredito."""
+    procurado, vistos = (legenda.quem, legenda.tipo), []
     for numero, registro in enumerate(filmagem.historia.registros[depois_de:], depois_de + 1):
-        procurado = legenda.quem, legenda.tipo
-        if procurado == (registro.passo.de, registro.passo.tipo):
-            return numero
-        if registro.desfecho and procurado == ATE_PARAR:
+        vistos.append((registro.passo.de, registro.passo.tipo))
+        if procurado == vistos[-1] or (registro.desfecho and procurado == ATE_PARAR):
             return numero
         if registro.desfecho:
             break
-    raise ValueError(f"{filmagem.lado.titulo} para sem o passo {legenda.tipo!r} de {legenda.quem}")
+    raise ValueError(f"ela não acha o passo. Até o próximo veredito, só há estes: {vistos}")
 
 
 def _resposta(capitulo: Capitulo, parada: Parada) -> Parada:
@@ -129,7 +128,7 @@ def _acender(legenda: str, trechos: list[Trecho]) -> Parada:
     for _, alvos in ACENDE.findall(legenda):
         for alvo in alvos.split():
             de_que_lado, _, nome = alvo.rpartition("/")
-            lados = {"esquerda": [0], "direita": [1]}.get(de_que_lado, AMBOS)
+            lados = {"": AMBOS, "esquerda": [0], "direita": [1]}.get(de_que_lado, [])
             lados = [lado for lado in lados if _tem_a_peca(trechos[lado], nome)]
             if not lados:
                 raise ValueError(f"a peça {alvo} não está no palco")
@@ -139,4 +138,4 @@ def _acender(legenda: str, trechos: list[Trecho]) -> Parada:
 
 
 def _tem_a_peca(trecho: Trecho, nome: str) -> bool:
-    return trecho.em_cena and any(map(trecho._replace(nomes=[nome]).acesas, trecho.filmagem.cenas))
+    return trecho.em_cena and any(map(trecho._replace(nomes=[nome]).acesas, [LARGO, COLUNA]))

@@ -61,8 +61,10 @@ class Placar:
 def _veredito(inteira: Historia, passo: int) -> str:
     """Uma venda feita continua feita, mesmo que um evento repetido ainda ande pelas filas."""
     agora, fim = inteira.registros[passo - 1], inteira.registros[-1]
-    em_aberto = any(raia.promessas or raia.provisorio for raia in agora.retrato.raias.values())
-    ja_acabou = not em_aberto and estados(agora.retrato) == estados(fim.retrato)
+    gravado = inteira.ate(passo).gravados("pedidos")[-1]
+    como_no_fim = (estados(gravado), gravado.pacotes) == (estados(fim.retrato), fim.retrato.pacotes)
+    em_duvida = any(raia.promessas for raia in agora.retrato.raias.values())
+    ja_acabou = estados(gravado) and como_no_fim and not em_duvida
     if agora.desfecho == "bem" or (ja_acabou and fim.desfecho == "bem"):
         return "vendido" if agora.retrato.pacotes else "sem-venda"
     return agora.desfecho or "andando"

@@ -1,9 +1,10 @@
 """lado-a-lado.html está em dia, e o que os capítulos dizem é o que as histórias deles mostram."""
 
+from itertools import groupby
+
 import pytest
 
-from capitulos import CAPITULOS, DECISAO, ESQUERDA, SUCESSO, Legenda
-from comum.opcoes import QuemCai
+from capitulos import CAPITULOS, DECISAO, DEPOIS_DO_SIM, ESQUERDA, SUCESSO, Legenda
 from gerar import PAGINA, gerar
 from historia import estados, rodar
 from lados import na_saga, no_2pc
@@ -70,18 +71,17 @@ def test_a_resposta_de_um_capitulo_e_a_da_historia_dele(capitulo):
 @pytest.mark.parametrize(
     "lado, vereditos",
     [
-        (CAPITULOS[0].lados[0], "Sem venda; Carla pagou nada;"),  # um ROLLBACK não é um estorno
-        (CAPITULOS[0].lados[1], "Deu errado; Carla pagou R$ 25,00;"),
-        (no_2pc("sucesso", cair_em=9), "Parou no meio, Em andamento, Venda feita"),
-        (na_saga("sucesso", QuemCai("estoque", "depois-de-responder")), "Venda feita"),
-        (na_saga("disputa"), "Faltou isolamento"),
+        (CAPITULOS[0].lados[0], "Sem venda: nada"),  # um ROLLBACK não é um estorno
+        (CAPITULOS[0].lados[1], "Deu errado: R$ 25,00"),
+        (no_2pc("sucesso", cair_em=9), "Parou no meio, Em andamento, Venda feita: R$ 100,00"),
+        (DEPOIS_DO_SIM.lados[1], "Venda feita: R$ 100,00"),
+        (na_saga("disputa"), "Faltou isolamento: nada"),
     ],
 )
 def test_o_placar_passa_por_estes_vereditos_e_uma_venda_feita_continua_feita(lado, vereditos):
     placares = Filmagem(lado).placares
-    antes = [a.veredito.texto for a, b in zip(placares, placares[1:]) if a.veredito != b.veredito]
-    visto = ", ".join([*antes, str(placares[-1]).partition(": ")[2]])
-    assert visto.startswith(f"A seguir, Em andamento, {vereditos}")
+    vistos = ", ".join(texto for texto, _ in groupby(placar.veredito.texto for placar in placares))
+    assert f"{vistos}: {placares[-1].contas[0].valor}" == f"A seguir, Em andamento, {vereditos}"
 
 
 def test_na_resposta_de_decisao_so_o_titulo_e_o_log_sao_diferentes():
@@ -93,7 +93,7 @@ def test_na_resposta_de_decisao_so_o_titulo_e_o_log_sao_diferentes():
 @pytest.mark.parametrize(
     "mudanca, erro",
     [
-        ({"legendas": [Legenda(ESQUERDA, "estoque", "recusa", "Não!")]}, "Não!.*sem o passo"),
+        ({"legendas": [Legenda(ESQUERDA, "estoque", "recusa", "Não!")]}, "Não!.*não acha o passo"),
         ({"legendas": [Legenda(ESQUERDA, "estoque", "sim", "[Ei](envio.trava)")]}, "Ei.*a peça"),
         ({"lados": (no_2pc("disputa", cair_em=4), na_saga("disputa"))}, "não desenha.*queda"),
     ],
