@@ -9,7 +9,7 @@ from comum.veredito import estado_em_json, situacao
 from programas import compra
 from simulacao import loja_2pc, loja_saga
 from simulacao.busca import Falha, Plano
-from simulacao.casos import DE_UM_PEDIDO, SALDO_PARA_UM_SO, UM_VAI_E_OUTRO_VOLTA, Caso
+from simulacao.casos import DE_UM_PEDIDO, SALDO_PARA_UM_SO, SEM_ENTREGA, UM_VAI_E_OUTRO_VOLTA, Caso
 from simulacao.correcao import exigir_que_de_certo
 from simulacao.juiz import tentar
 from simulacao.narrador import narrar
@@ -42,10 +42,7 @@ def test_dois_pedidos_do_mesmo_produto_e_do_mesmo_cliente_resistem(criar_loja, f
         (compra("davi", livro=1), "cancelado: cliente desconhecido"),
         (compra("bruno", livro=2), "concluido"),
         (compra("bruno", livro=3), "cancelado: saldo insuficiente"),
-        (
-            {**compra(livro=1, caneca=3), "cep": "69000000"},
-            "cancelado: CEP fora da área de entrega",
-        ),
+        ({**compra(livro=1, caneca=3), "cep": "69000000"}, SEM_ENTREGA),
     ],
 )
 def test_o_mesmo_pedido_deixa_as_duas_lojas_no_mesmo_estado(pedido, fim):
