@@ -1,10 +1,11 @@
 """O RabbitMQ. Só este pacote usa a biblioteca pika. Leia nesta ordem, até onde quiser:
 
-topologia.py        o exchange, as filas, as mensagens mortas e o banco de cada serviço
+topologia.py        o exchange, as filas e as mensagens mortas
 fila.py             publicar, receber e dar o ack
 consumidor.py       o laço de um serviço, que reconecta quando a conexão cai
 recibos.py          como quem publica sabe que o RabbitMQ guardou o evento
 conexao.py          onde está o RabbitMQ, e por que não deu para entrar
+registro.py         impede que um serviço entre na loja com um segundo banco
 broker_privado.py   liga um RabbitMQ só nosso, se a máquina não tem um rodando
 """
 

@@ -9,7 +9,7 @@ from pika.exceptions import AMQPError
 from comum.terminal import dizer
 from mensageria.conexao import SEM_MEMORIA, Espera, conectar, explicar
 from mensageria.fila import Fila
-from saga.ambiente import identificar
+from mensageria.registro import identificar
 from saga.falhas import FilaComFalhas, Interferencia
 from saga.servico import Servico
 

@@ -16,7 +16,8 @@ from pika.spec import Basic
 from comum.terminal import abreviar, dizer, legivel
 from mensageria.conexao import SemConexao, timeout_vira_sem_conexao
 from mensageria.recibos import Recibos
-from mensageria.topologia import declarar, registrar_o_banco
+from mensageria.registro import registrar_o_banco
+from mensageria.topologia import declarar
 from saga.coreografia import EVENTOS, Evento
 from saga.validacao import conferir_corpo
 

@@ -5,9 +5,7 @@ possa esperar por um serviço que ainda não foi iniciado.
 """
 
 from pika.adapters.thread_safe_connection import Channel
-from pika.exceptions import ChannelClosedByBroker
 
-from comum.terminal import sair_com_erro
 from saga.coreografia import EVENTOS, SERVICOS
 
 OPCOES_DAS_FILAS = {
@@ -15,7 +13,6 @@ OPCOES_DAS_FILAS = {
     "x-expires": 7 * 24 * 3600 * 1000,  # milissegundos: some depois de uma semana sem uso
     "x-delivery-limit": 100_000,  # o padrão é desistir de um evento após 20 entregas
 }
-DECLARADO_DE_OUTRO_JEITO = 406  # o código do erro PRECONDITION_FAILED
 
 
 def declarar(canal: Channel, nome_da_loja: str) -> None:
@@ -37,27 +34,3 @@ def declarar(canal: Channel, nome_da_loja: str) -> None:
     for tipo, rota in EVENTOS.items():
         for ouvinte in rota.ouvintes:
             canal.queue_bind(f"{nome_da_loja}.{ouvinte}", nome_da_loja, routing_key=tipo)
-
-
-def registrar_o_banco(canal: Channel, nome_da_loja: str, servico: str, id_do_banco: int) -> None:
-    """Faz o RabbitMQ lembrar qual é o banco do serviço. Se já era outro, encerra o programa.
-
-    Com dois bancos para Pagamentos, um cobraria, e o outro não teria o que estornar.
-
-    O RabbitMQ não deixa declarar um exchange de novo com outro "alternate-exchange". Por isso
-    guardamos o id nessa opção, num exchange em que ninguém publica.
-    """
-    fila = f"{nome_da_loja}.{servico}"
-    registro = f"{fila}.banco"
-    opcoes = {"alternate-exchange": f"{registro}-{id_do_banco}"}
-    try:
-        canal.exchange_declare(registro, durable=True, auto_delete=True, arguments=opcoes)
-    except ChannelClosedByBroker as erro:
-        if erro.reply_code != DECLARADO_DE_OUTRO_JEITO:
-            raise
-        sair_com_erro(
-            f"{servico}: a loja {nome_da_loja} já tem este serviço em outro lugar, com outro "
-            "banco. Numa sala, um serviço só muda de lugar com uma LOJA nova para todos. "
-            "Fora de uma sala, recomece com o --limpar de orquestracao.py"
-        )
-    canal.queue_bind(fila, registro)  # assim, o registro some junto com a fila

@@ -2,15 +2,9 @@
 
 O nome da loja, como loja-3f9c1a, vai no exchange e nas filas. Ele nasce com a pasta e é apagado
 junto com os bancos, para que os bancos novos não recebam os eventos antigos.
-
-Numa sala, a variável LOJA dá o mesmo nome a pastas de vários computadores. Aí o nome não basta, e
-cada banco tem também um id. O RabbitMQ lembra o primeiro id com que cada serviço entrou e recusa os
-outros. Mas a cópia de um banco tem o mesmo id, e um RabbitMQ que nasce vazio aceita quem chegar
-primeiro.
 """
 
 import os
-import random
 import re
 import sys
 import threading
@@ -18,7 +12,6 @@ from collections.abc import Mapping
 from contextlib import closing
 from pathlib import Path
 
-from comum.banco import Banco, transacao
 from comum.pasta import RAIZ, Pasta
 from comum.terminal import ler_linhas, sair_com_erro, variavel
 from saga.servico import RESPOSTAS, Servico, Tratador
@@ -69,16 +62,6 @@ def numa_sala(pasta: Pasta) -> bool:
     with pasta.ler({"loja": NOMES}) as bancos:
         consulta = "SELECT 1 FROM nomes WHERE rowid = 2 AND nome <> ''"
         return bool(nome_escolhido() or bancos["loja"].execute(consulta).fetchall())
-
-
-def identificar(banco: Banco) -> int:
-    """Devolve o id do banco. Ele é sorteado na primeira vez e fica no cabeçalho do arquivo."""
-    with transacao(banco):
-        id: int = banco.execute("PRAGMA application_id").fetchone()[0]
-        if id == 0:
-            id = random.randrange(1, 2**31)
-            banco.execute(f"PRAGMA application_id = {id}")
-    return id
 
 
 def abrir_servico(nome: str, tabelas: str, ouve: Mapping[str, Tratador], pasta: Pasta) -> Servico:
