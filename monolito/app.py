@@ -21,7 +21,7 @@ import pedidos
 from comum.banco import Banco
 from comum.opcoes import DE_PEDIDO, LinhaDeComando, inteiro, ler_pedidos
 from comum.pasta import Pasta
-from comum.pedido import Pedido, PedidoNovo, dar_ids, existe
+from comum.pedido import Pedido, PedidoNovo, conferir_total, dar_ids, existe
 from comum.terminal import POUCOS, abreviar, configurar_terminal, dizer, num_terminal, sair_com_erro
 from comum.veredito import Bancos, Duvidas, estado_em_json, julgar, mostrar_pedidos
 from duas_fases.coordenador import Participantes, conduzir, em_duvida, recuperar
@@ -107,7 +107,9 @@ def conduzir_pedidos(
         if rede.sem_desenho:
             mostrar_progresso(next(terminados), len(por_id))
 
-    a_conduzir = (pedidos.criar(id, pedido_novo) for id, pedido_novo in por_id.items())
+    a_conduzir = [pedidos.criar(id, pedido_novo) for id, pedido_novo in por_id.items()]
+    for pedido in a_conduzir:
+        conferir_total(pedido["total"])
     rede.revezamento.conduzir_todos(a_conduzir, conduzir_um, simultaneos)
 
 

@@ -116,6 +116,12 @@ def conferir_pedido(pedido: object) -> None:
         raise ValueError("itens: não repita um produto")
 
 
+def conferir_total(total: object) -> None:
+    """Levanta ValueError se isto não é um número inteiro de centavos, de 0 em diante."""
+    if type(total) is not int or not 0 <= total < 10**15:
+        raise ValueError(f"total: use um número inteiro de centavos, 0 ou mais, e não {total!r}")
+
+
 def _nome_valido(valor: object) -> bool:
     return isinstance(valor, str) and 1 <= len(valor) <= 64 and valor.isprintable()
 

@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from functools import cache
 
-from comum.pedido import conferir_pedido
+from comum.pedido import conferir_pedido, conferir_total
 from saga.coreografia import EVENTOS, SERVICOS, Evento
 
 NA_TABELA = "na tabela EVENTOS, de saga/coreografia.py"
@@ -16,9 +16,8 @@ def conferir_corpo(pedido: object) -> None:
     for campo in ("id", "total", "motivo"):
         if campo not in pedido:
             raise ValueError(f"falta o campo {campo}")
-    total, motivo = pedido["total"], pedido["motivo"]
-    if type(total) is not int or not 0 <= total < 10**15:
-        raise ValueError(f"total: use um número inteiro de centavos, e não {total!r}")
+    conferir_total(pedido["total"])
+    motivo = pedido["motivo"]
     if motivo is not None and not (isinstance(motivo, str) and motivo.isprintable()):
         raise ValueError(f"motivo: use uma linha de texto ou None, e não {motivo!r}")
 

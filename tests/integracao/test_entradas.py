@@ -78,6 +78,29 @@ def test_pedidos_nao_diz_que_gravou_um_id_repetido(maquina):
     assert "gravei" not in maquina.rodar(f"{ENVIAR} --id meu")
 
 
+def dar_um_cupom(maquina, desconto):
+    """Põe esta linha no `criar` das duas lojas, depois da soma dos itens."""
+    fim_da_soma = '* item["quantidade"]\n'
+    for arquivo in "monolito/pedidos.py", PEDIDOS:
+        maquina.editar(arquivo, fim_da_soma, f"{fim_da_soma}    {desconto}\n")
+
+
+@nas_duas_portas
+@pytest.mark.parametrize("desconto", ["total -= 3000", "total *= 0.9"])
+def test_um_total_que_nao_serve_e_um_erro_e_nada_e_gravado(maquina, porta, loja, desconto):
+    dar_um_cupom(maquina, desconto)
+    tela = maquina.rodar(f"{porta} --produto caneca --quantidade 1", status=1)
+    assert tela.splitlines()[-1].startswith("ValueError: total")
+    assert maquina.fins(loja) == {}
+
+
+@nas_duas_portas
+def test_um_cupom_pode_zerar_o_total(maquina, porta, loja):
+    dar_um_cupom(maquina, "total -= 2500")
+    maquina.rodar(f"{porta} --produto caneca --quantidade 1")
+    assert maquina.sql(f"{loja}/pedidos", "SELECT total FROM pedidos") == [(0,)]
+
+
 def erro_do_argparse(maquina, comando):
     """Devolve a linha que vem depois do `usage`."""
     return maquina.rodar(comando, status=2).splitlines()[-1]

@@ -191,7 +191,7 @@ def test_um_campo_novo_viaja_com_o_pedido(maquina):
     assert "NATAL" in maquina.sql("microsservicos/envio", "SELECT corpo FROM respostas")[0][0]
 
 
-def test_um_total_quebrado_e_dito_antes_de_gravar(maquina):
+def test_um_erro_ao_gravar_o_primeiro_pedido_encerra_o_lancador(maquina):
     maquina.editar(PEDIDOS, '"total": total', '"total": total * 0.9')
     assert "inteiro de centavos" in maquina.rodar(LANCADOR, status=1)
     assert maquina.fins() == {}
