@@ -27,6 +27,14 @@ def test_os_quatro_cenarios_dao_os_mesmos_bytes(maquina):
     }
 
 
+@pytest.mark.parametrize(
+    "comando, loja", [(MONOLITO, "monolito"), (f"{LANCADOR} --ate-concluir", "microsservicos")]
+)
+def test_o_pacote_vai_para_o_cep_do_pedido(maquina, comando, loja):
+    maquina.rodar(f"{comando} --cep 30130-010")
+    assert maquina.sql(f"{loja}/envio", "SELECT pedido, cep FROM envios") == [("p-1", "30130-010")]
+
+
 @pytest.mark.longo
 @pytest.mark.parametrize(
     "comando, loja",
