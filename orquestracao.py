@@ -19,8 +19,8 @@ from threading import Thread
 # Os módulos abaixo estão na pasta dos serviços.
 sys.path.insert(0, str(Path(__file__).resolve().parent / "microsservicos"))
 
-from comum.opcoes import DE_PEDIDO, LinhaDeComando, digitadas, ler_pedidos
-from comum.pasta import RAIZ, Pasta, a_partir_da_raiz
+from comum.opcoes import LinhaDeComando, ler_pedidos, palavras_do_pedido
+from comum.pasta import RAIZ, Pasta
 from comum.pedido import CENARIOS
 from comum.terminal import MORTO, configurar_terminal, dizer, ler_linhas, sair_com_erro, tem_teclado
 from comum.veredito import estado_em_json, julgar, mostrar_pedidos, pendentes
@@ -200,13 +200,7 @@ class Lancador:
 
     def enviar_primeiro_pedido(self) -> int:
         """Repassa a Pedidos as opções de pedido que o lançador recebeu. Devolve o status dele."""
-        palavras = []
-        for opcao, valor in digitadas(self.opcoes).items():
-            if opcao in DE_PEDIDO:
-                texto = str(valor)
-                if opcao == "--arquivo" and texto != "-":
-                    texto = a_partir_da_raiz(texto)
-                palavras += [f"{opcao}={texto}"] if texto.startswith("-") else [opcao, texto]
+        palavras = palavras_do_pedido(self.opcoes)
         return self.executar(*ENVIAR, *palavras, com_pipe=self.opcoes.arquivo is None).wait()
 
     def iniciar_servicos(self) -> None:
@@ -309,12 +303,12 @@ def ler_opcoes() -> Namespace:
     )
     ajuda = "termina, com o veredito, quando nenhum pedido está pendente"
     parser.add_argument("--ate-concluir", action="store_true", help=ajuda)
-    de_rodar = [*DE_PEDIDO, "--passo", "--falha", "--ate-concluir"]
+    de_rodar = [*parser.de_pedido, "--passo", "--falha", "--ate-concluir"]
     return parser.ler(
         incompativeis={
             "--estado": de_rodar,
             "--limpar": de_rodar,
-            "--sem-pedido": DE_PEDIDO,
+            "--sem-pedido": parser.de_pedido,
             "--ate-concluir": ["--falha"],  # quem caiu só volta se você digitar o nome dele
         }
     )

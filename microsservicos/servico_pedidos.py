@@ -12,7 +12,7 @@ import os
 from argparse import Namespace
 
 from comum.banco import Banco, transacao
-from comum.opcoes import DE_PEDIDO, LinhaDeComando, ler_pedidos
+from comum.opcoes import LinhaDeComando, ler_pedidos
 from comum.pasta import Pasta
 from comum.pedido import Pedido, PedidoNovo, dar_ids
 from comum.terminal import POUCOS, configurar_terminal, dizer
@@ -112,7 +112,7 @@ def ler_opcoes() -> Namespace:
     parser.aceitar_pedidos()
     parser.aceitar_passo()
     parser.aceitar_modos({"--sem-pedido": "só ouve", "--so-enviar": "só grava o pedido e termina"})
-    return parser.ler(incompativeis={"--sem-pedido": DE_PEDIDO, "--so-enviar": ["--passo"]})
+    return parser.ler(incompativeis={"--sem-pedido": parser.de_pedido, "--so-enviar": ["--passo"]})
 
 
 def main() -> None:

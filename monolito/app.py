@@ -19,7 +19,7 @@ import estoque
 import pagamentos
 import pedidos
 from comum.banco import Banco
-from comum.opcoes import DE_PEDIDO, LinhaDeComando, inteiro, ler_pedidos
+from comum.opcoes import LinhaDeComando, inteiro, ler_pedidos
 from comum.pasta import Pasta
 from comum.pedido import Pedido, PedidoNovo, conferir_total, dar_ids, existe
 from comum.terminal import POUCOS, abreviar, configurar_terminal, dizer, num_terminal, sair_com_erro
@@ -227,7 +227,7 @@ def ler_opcoes() -> Namespace:
             "--sem-recuperar": "conduz os pedidos sem recuperar antes",
         }
     )
-    de_pedido = [*DE_PEDIDO, "--simultaneos"]
+    de_pedido = [*parser.de_pedido, "--simultaneos"]
     de_conduzir = [*de_pedido, "--passo", "--falha", "--cair-em", "--latencia"]
     sozinhas = dict.fromkeys(["--estado", "--limpar", "--em-duvida"], de_conduzir)
     return parser.ler(incompativeis={**sozinhas, "--recuperar": de_pedido})

@@ -11,6 +11,8 @@ from programas import ENVIAR, ESTOQUE, LANCADOR, PEDIDOS, Maquina, cabe_na_tela,
 
 pytestmark = pytest.mark.usefixtures("rabbitmq")
 
+OPCOES = "microsservicos/comum/opcoes.py"
+
 
 @pytest.fixture(scope="module")
 def ocioso(tmp_path_factory):
@@ -189,6 +191,39 @@ def test_um_campo_novo_viaja_com_o_pedido(maquina):
     maquina.editar(PEDIDOS, '"motivo": None}', '"motivo": None, "cupom": "NATAL"}')
     maquina.rodar(f"{LANCADOR} --ate-concluir")
     assert "NATAL" in maquina.sql("microsservicos/envio", "SELECT corpo FROM respostas")[0][0]
+
+
+def criar_a_opcao_cupom(maquina, como=""):
+    """Põe --cupom ao lado de --cep. como: os outros argumentos de `add_argument`."""
+    cep = 'opcao("--cep")'
+    maquina.editar(OPCOES, cep, f'{cep}; opcao("--cupom", {como})')
+
+
+@pytest.mark.parametrize(
+    "como, digitado, recebido",
+    [
+        ("", "--cupom NATAL", "NATAL"),
+        ("type=int, default=0", "--cupom 10", "10"),
+        ("action='store_true'", "--cupom", "True"),
+    ],
+)
+def test_uma_opcao_nova_de_pedido_chega_a_pedidos(maquina, como, digitado, recebido):
+    criar_a_opcao_cupom(maquina, como)
+    cliente = "cliente if opcoes.cliente is None else opcoes.cliente"
+    maquina.editar(OPCOES, cliente, "str(opcoes.cupom)")  # para o cupom aparecer no banco
+    maquina.iniciar(f"{LANCADOR} {digitado}", ate="Ctrl-C encerra")
+    assert maquina.sql("microsservicos/pedidos", "SELECT cliente FROM pedidos") == [(recebido,)]
+
+
+@pytest.mark.parametrize("outra", ["--estado", "--arquivo -"])
+def test_uma_opcao_nova_de_pedido_e_recusada_onde_nao_teria_efeito(maquina, outra):
+    criar_a_opcao_cupom(maquina)
+    assert "não combina com --cupom" in maquina.rodar(f"{LANCADOR} {outra} --cupom X", status=2)
+
+
+def test_o_padrao_de_uma_opcao_nova_nao_conta_como_digitado(maquina):
+    criar_a_opcao_cupom(maquina, "type=int, default=0")
+    assert "dados iniciais restaurados" in maquina.rodar(f"{LANCADOR} --limpar")
 
 
 def test_um_erro_ao_gravar_o_primeiro_pedido_encerra_o_lancador(maquina):
