@@ -11,7 +11,6 @@ import sys
 import time
 from argparse import Namespace
 from contextlib import suppress
-from importlib import import_module
 from pathlib import Path
 from queue import SimpleQueue
 from threading import Thread
@@ -19,16 +18,14 @@ from threading import Thread
 # Os módulos abaixo estão na pasta dos serviços.
 sys.path.insert(0, str(Path(__file__).resolve().parent / "microsservicos"))
 
-from comum.opcoes import LinhaDeComando, ler_pedidos, palavras_do_pedido
+import apoio_do_lancador as apoio
+from comum.opcoes import LinhaDeComando, palavras_do_pedido
 from comum.pasta import RAIZ, Pasta
 from comum.pedido import CENARIOS
-from comum.terminal import MORTO, configurar_terminal, dizer, ler_linhas, sair_com_erro, tem_teclado
-from comum.veredito import estado_em_json, julgar, mostrar_pedidos, pendentes
-from saga.ambiente import ARQUIVO_DO_NOME, nome_da_loja, nome_escolhido, numa_sala, pasta_da_saga
+from comum.terminal import MORTO, configurar_terminal, dizer, ler_linhas, tem_teclado
+from saga.ambiente import pasta_da_saga
 from saga.coreografia import SERVICOS
-from saga.servico import RESPOSTAS
 
-ESQUEMAS = {nome: import_module(f"servico_{nome}").TABELAS + RESPOSTAS for nome in SERVICOS}
 PROGRAMAS = {  # o nome que você digita: o arquivo do programa e as opções dele
     "rabbitmq": ["microsservicos/rabbitmq.py"],
     **{nome: [f"microsservicos/servico_{nome}.py"] for nome in SERVICOS},
@@ -49,52 +46,13 @@ def main() -> int:
     opcoes = ler_opcoes()
     pasta = pasta_da_saga(opcoes.dados)
     if opcoes.estado:
-        mostrar_estado(pasta)
+        apoio.mostrar_estado(pasta)
     elif opcoes.limpar:
-        if nome_escolhido():  # com o mesmo nome, os eventos antigos chegariam aos bancos novos
-            sair_com_erro(f"nada foi apagado. {pasta.como_recomecar}")
-        pasta.limpar(ESQUEMAS, [ARQUIVO_DO_NOME])
+        apoio.limpar(pasta)
     else:
-        conferir_antes_de_iniciar(opcoes, pasta)
+        apoio.conferir_antes_de_iniciar(opcoes, pasta)
         return Lancador(opcoes, pasta).rodar()
     return 0
-
-
-def mostrar_estado(pasta: Pasta) -> None:
-    """Escreve o JSON de --estado. Numa sala, ele só tem os bancos que estão nesta pasta."""
-    if nome_escolhido() and (pasta.caminho / ARQUIVO_DO_NOME).exists():
-        nome_da_loja(pasta)  # recusa a pasta de outra loja
-    nomes = SERVICOS
-    if numa_sala(pasta):
-        nomes = [nome for nome in SERVICOS if (pasta.caminho / f"{nome}.db").exists()]
-        aviso = f"Bancos desta pasta: {', '.join(nomes) or 'nenhum'}"
-        print(f"{aviso}. Cada um só está em dia onde o serviço roda", file=sys.stderr)
-    with pasta.ler({nome: ESQUEMAS[nome] for nome in nomes}) as bancos:
-        dizer(estado_em_json(bancos))
-
-
-def conferir_antes_de_iniciar(opcoes: Namespace, pasta: Pasta) -> None:
-    """Encerra o lançador, com uma linha só, se algo impediria os programas de rodar."""
-    if nome_escolhido():  # o lançador tomaria os serviços dos colegas
-        sair_com_erro(
-            "com LOJA, você está numa sala, e cada um inicia só o seu serviço, sem o lançador. "
-            "Para ter uma loja só sua, use um terminal sem a variável LOJA"
-        )
-    from mensageria.conexao import ler_enderecos  # só aqui o lançador precisa do pika
-
-    ler_enderecos()
-    if opcoes.arquivo is None or os.path.isfile(opcoes.arquivo):  # um pipe, só Pedidos lê
-        ler_pedidos(opcoes)
-    nome_da_loja(pasta)
-    with pasta.ler(ESQUEMAS, esperar=True) as bancos:
-        # Um banco novo de Pedidos começaria em p-1, e os outros repetiriam as respostas antigas.
-        consulta = "SELECT 1 FROM respostas LIMIT 1"
-        alguem_respondeu = any(banco.execute(consulta).fetchall() for banco in bancos.values())
-        if alguem_respondeu and not (pasta.caminho / "pedidos.db").exists():
-            sair_com_erro(f"pedidos.db sumiu, e a loja já teve pedidos. {pasta.como_recomecar}")
-        if opcoes.falha and opcoes.falha.quando and pendentes(bancos):
-            terminar = pasta.comando("orquestracao.py", "--sem-pedido", "--ate-concluir")
-            sair_com_erro(f"--falha atingiria um pedido antigo, ainda pendente. Antes: {terminar}")
 
 
 class Lancador:
@@ -103,8 +61,7 @@ class Lancador:
     def __init__(self, opcoes: Namespace, pasta: Pasta):
         self.opcoes = opcoes
         self.pasta = pasta
-        self.loja = nome_da_loja(pasta)
-        self.le_a_entrada = opcoes.passo or not opcoes.ate_concluir
+        self.relatorio = apoio.Relatorio(pasta)
         self.processos: dict[str, subprocess.Popen[bytes]] = {}
         self.ja_iniciados: set[str] = set()
         self.vai_cair: subprocess.Popen[bytes] | None = None  # o que recebeu --falha QUANDO
@@ -112,35 +69,85 @@ class Lancador:
         self.parar = False
         self.houve_erro = False
         self.rabbitmq_respondeu = False
-        with pasta.ler(ESQUEMAS) as bancos:
-            self.pendentes_no_comeco = pendentes(bancos)
-            ultimo = bancos["pedidos"].execute("SELECT ifnull(max(rowid), 0) FROM pedidos")
-            (self.ultimo_no_comeco,) = ultimo.fetchone()
 
     def rodar(self) -> int:
         """Roda até um Ctrl-C ou, com --ate-concluir, o último pedido. Devolve o status de saída."""
         dizer("Não participo da saga: só digito por você o comando de cada terminal.")
+
+        # 1. Mandar um pedido. Ele espera no banco de Pedidos até esse serviço publicá-lo.
         if not self.opcoes.sem_pedido and (status := self.enviar_primeiro_pedido()):
             return status
+
         try:
-            signal.signal(signal.SIGINT, signal.default_int_handler)
-            if self.le_a_entrada:
-                ler_linhas(self.digitado.put, self.ao_acabar_a_entrada)
-                dizer(AJUDA)
+            self.ouvir_o_teclado()
+
+            # 2. Iniciar o RabbitMQ e esperar por ele. Antes disso, os serviços só reclamariam.
             self.iniciar("rabbitmq")
-            faltam_os_servicos = True  # antes de o RabbitMQ responder, eles só reclamariam
-            while not self.parar and not (self.opcoes.ate_concluir and self.nada_pendente()):
-                if faltam_os_servicos and self.rabbitmq_respondeu:
-                    self.iniciar_servicos()
-                    faltam_os_servicos = False
-                time.sleep(0.05)
-                self.vigiar_processos()
-                while not self.digitado.empty():
-                    self.obedecer(self.digitado.get().lower())
+            while not self.rabbitmq_respondeu and not self.acabou():
+                self.vigiar_e_obedecer()
+
+            # 3. Iniciar Pedidos, Estoque, Pagamentos e Envio, nesta ordem.
+            if not self.acabou():
+                self.iniciar_servicos()
+
+            # 4. Manter os programas rodando e obedecer ao que você digita.
+            while not self.acabou():
+                self.vigiar_e_obedecer()
         except KeyboardInterrupt:
             dizer("")  # depois do ^C que o terminal escreveu
-        signal.signal(signal.SIGINT, signal.SIG_DFL)
+
+        # 5. Encerrar tudo e mostrar o veredito.
         return self.encerrar()
+
+    def enviar_primeiro_pedido(self) -> int:
+        """Repassa a Pedidos as opções de pedido que o lançador recebeu. Devolve o status dele."""
+        palavras = palavras_do_pedido(self.opcoes)
+        return self.executar(*ENVIAR, *palavras, com_pipe=self.opcoes.arquivo is None).wait()
+
+    def iniciar_servicos(self) -> None:
+        """Inicia, em ordem, os que você ainda não iniciou, menos o de um --falha sem QUANDO."""
+        for nome in SERVICOS:
+            if nome in self.ja_iniciados:
+                continue
+            if self.opcoes.falha == (nome, ""):
+                dizer(f"{nome} está fora do ar. Para ele voltar, digite {nome}", "vermelho")
+            else:
+                self.iniciar(nome)
+
+    def vigiar_e_obedecer(self) -> None:
+        """Espera um instante, vê se algum programa morreu e faz o que você digitou."""
+        time.sleep(0.05)
+        self.vigiar_processos()
+        while not self.digitado.empty():
+            self.obedecer(self.digitado.get().lower())
+
+    def acabou(self) -> bool:
+        """Diz se é hora de encerrar. Com --ate-concluir, basta não haver pedidos pendentes."""
+        return self.parar or (self.opcoes.ate_concluir and not apoio.ha_pendentes(self.pasta))
+
+    def encerrar(self) -> int:
+        """Mata todos, o RabbitMQ por último, e dá o veredito. Devolve o status de saída."""
+        signal.signal(signal.SIGINT, signal.SIG_DFL)  # outro Ctrl-C mata o lançador na hora
+        time.sleep(0.2)  # só pela tela: Pedidos grava o fim um instante antes de desenhá-lo
+        for nome in [*SERVICOS, "rabbitmq"]:
+            if nome in self.processos:
+                self.matar(nome)
+        sem_erros = self.relatorio.mostrar_veredito()
+        if apoio.ha_pendentes(self.pasta):
+            dizer(f"Para terminar: {apoio.como_terminar(self.pasta)}")
+        caiu = self.vai_cair and self.vai_cair.returncode == MORTO
+        if self.opcoes.falha and self.opcoes.falha.quando and not caiu:
+            dizer("--falha: ninguém caiu")
+        return 0 if sem_erros and not self.houve_erro else 1
+
+    # --- o teclado ---
+
+    def ouvir_o_teclado(self) -> None:
+        """Daqui em diante, um Ctrl-C levanta KeyboardInterrupt, e as linhas vão para `digitado`."""
+        signal.signal(signal.SIGINT, signal.default_int_handler)
+        if self.opcoes.passo or not self.opcoes.ate_concluir:
+            ler_linhas(self.digitado.put, self.ao_acabar_a_entrada)
+            dizer(AJUDA)
 
     def ao_acabar_a_entrada(self) -> None:
         """Um Ctrl-D encerra tudo. Sem teclado, só --passo fica sem ter como continuar."""
@@ -162,24 +169,9 @@ class Lancador:
         elif palavra in CENARIOS:
             self.executar(*ENVIAR, "--cenario", palavra).wait()
         elif palavra == "veredito":
-            self.mostrar_veredito()
+            self.relatorio.mostrar_veredito()
         else:
             dizer(AJUDA)
-
-    def encerrar(self) -> int:
-        """Mata todos, o RabbitMQ por último, e dá o veredito. Devolve o status de saída."""
-        time.sleep(0.2)  # só pela tela: Pedidos grava o fim um instante antes de desenhá-lo
-        for nome in [*SERVICOS, "rabbitmq"]:
-            if nome in self.processos:
-                self.matar(nome)
-        sem_erros = self.mostrar_veredito()
-        if not self.nada_pendente():
-            terminar = self.pasta.comando("orquestracao.py", "--sem-pedido", "--ate-concluir")
-            dizer(f"Para terminar: {terminar}")
-        caiu = self.vai_cair and self.vai_cair.returncode == MORTO
-        if self.opcoes.falha and self.opcoes.falha.quando and not caiu:
-            dizer("--falha: ninguém caiu")
-        return 0 if sem_erros and not self.houve_erro else 1
 
     # --- os processos ---
 
@@ -198,19 +190,6 @@ class Lancador:
             creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),  # idem, no Windows
         )
 
-    def enviar_primeiro_pedido(self) -> int:
-        """Repassa a Pedidos as opções de pedido que o lançador recebeu. Devolve o status dele."""
-        palavras = palavras_do_pedido(self.opcoes)
-        return self.executar(*ENVIAR, *palavras, com_pipe=self.opcoes.arquivo is None).wait()
-
-    def iniciar_servicos(self) -> None:
-        """Inicia, em ordem, os que você ainda não iniciou, menos o de um --falha sem QUANDO."""
-        for nome in [nome for nome in SERVICOS if nome not in self.ja_iniciados]:
-            if self.opcoes.falha == (nome, ""):
-                dizer(f"{nome} está fora do ar. Para ele voltar, digite {nome}", "vermelho")
-            else:
-                self.iniciar(nome)
-
     def iniciar(self, nome: str) -> None:
         """Inicia um dos PROGRAMAS. Um serviço só recebe --falha na primeira vez."""
         comando = PROGRAMAS[nome] + (["--passo"] if self.opcoes.passo and nome in SERVICOS else [])
@@ -226,10 +205,7 @@ class Lancador:
     def ouvir_o_rabbitmq(self, processo: subprocess.Popen[bytes]) -> None:
         """Repete na tela o que rabbitmq.py escreve, e nota quando o RabbitMQ responde."""
         for linha in processo.stdout or []:
-            texto = linha.decode().rstrip()
-            if self.le_a_entrada:  # aqui, é assim que você inicia rabbitmq.py de novo
-                texto = texto.replace("inicie este programa de novo", "digite rabbitmq duas vezes")
-            dizer(texto)
+            dizer(linha.decode().rstrip())
             if linha.startswith((b"rabbitmq: pronto", b"rabbitmq: usando")):
                 self.rabbitmq_respondeu = True
 
@@ -257,30 +233,6 @@ class Lancador:
                 self.parar = self.houve_erro = True
             else:
                 dizer(f"{programa} parou. Corrija o problema e digite {nome}", "vermelho")
-
-    # --- os pedidos ---
-
-    def nada_pendente(self) -> bool:
-        """Diz se todos os pedidos terminaram."""
-        with self.pasta.ler({"pedidos": ESQUEMAS["pedidos"]}, esperar=True) as bancos:
-            consulta = "SELECT 1 FROM pedidos WHERE estado = 'pendente' LIMIT 1"
-            return not bancos["pedidos"].execute(consulta).fetchall()
-
-    def mostrar_veredito(self) -> bool:
-        """Mostra os pedidos desta execução e o veredito. Devolve True se ele não acha erros.
-
-        Se a pasta sumiu, encerra o lançador, porque o veredito aprovaria bancos novos e vazios.
-        """
-        sumiu = not (self.pasta.caminho / ARQUIVO_DO_NOME).exists()
-        if sumiu or nome_da_loja(self.pasta) != self.loja:  # quem reinicia cria outra loja ali
-            sair_com_erro(f"não há veredito: a loja de {self.pasta.caminho} foi movida ou apagada")
-        with self.pasta.ler(ESQUEMAS, esperar=True) as bancos:
-            consulta = "SELECT pedido FROM pedidos WHERE rowid > ? ORDER BY rowid"
-            novos = [id for (id,) in bancos["pedidos"].execute(consulta, (self.ultimo_no_comeco,))]
-            mostrar_pedidos(bancos, self.pendentes_no_comeco + novos)
-            veredito = julgar(bancos, duvidas={}, podem_esperar=True)
-        veredito.mostrar()
-        return not veredito.erros
 
 
 def nome_na_tela(nome: str) -> str:

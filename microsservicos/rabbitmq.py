@@ -15,7 +15,7 @@ from mensageria.conexao import NINGUEM_RESPONDE, Espera, SemConexao, conectar, l
 from saga.ambiente import ouvir_entrada
 
 # Não tomamos a porta de um RabbitMQ que já estava ligado, porque ele pode estar só reiniciando.
-SE_FOR_DESLIGADO = "rabbitmq: se ele for desligado, inicie este programa de novo para ligar outro"
+SE_FOR_DESLIGADO = "rabbitmq: se ele for desligado, inicie rabbitmq.py de novo para ligar outro"
 
 
 def main() -> None:

@@ -8,24 +8,10 @@ Envia um pedido e continua ouvindo. Leia lado a lado com monolito/pedidos.py.
 """
 
 import json
-import os
-from argparse import Namespace
 
 from comum.banco import Banco, transacao
-from comum.opcoes import LinhaDeComando, ler_pedidos
-from comum.pasta import Pasta
 from comum.pedido import Pedido, PedidoNovo, dar_ids
-from comum.terminal import POUCOS, configurar_terminal, dizer
-from saga.ambiente import (
-    DO_LANCADOR,
-    abrir_servico,
-    nome_da_loja,
-    numa_sala,
-    ouvir_entrada,
-    pasta_da_saga,
-)
 from saga.coreografia import Evento, novo_evento
-from saga.falhas import Interferencia
 from saga.servico import Servico
 from saga.validacao import conferir_criado
 
@@ -79,10 +65,12 @@ OUVE = {
 
 
 def gravar_pedidos(servico: Servico, novos: list[PedidoNovo], sufixo: str = "") -> list[str]:
-    """Grava cada pedido junto com o seu pedido.criado, que o Servico publica depois.
+    """Grava cada pedido junto com o seu pedido.criado. Todo pedido entra na loja por aqui.
 
-    Todo pedido entra na loja por aqui. Um id que já existe não muda nada. Devolve os ids que
-    gravou. sufixo: o fim dos ids que a loja escolhe.
+    Quem leva o evento do banco para a fila é `Servico.abrir_sagas`, em saga/servico.py.
+
+    Devolve os ids que gravou. Um id que já existe não muda nada. sufixo: o fim dos ids que a loja
+    escolhe, que só é usado quando ela roda em vários computadores.
     """
     with transacao(servico.banco):
         por_id = dar_ids(servico.banco, novos, sufixo)
@@ -93,46 +81,7 @@ def gravar_pedidos(servico: Servico, novos: list[PedidoNovo], sufixo: str = "") 
     return list(por_id)
 
 
-def abrir_e_gravar(pasta: Pasta, pedidos_novos: list[PedidoNovo], lembrete: str = "") -> Servico:
-    """Grava os pedidos, diz quais gravou e devolve o serviço. lembrete: o fim dessa frase."""
-    servico = abrir_servico("pedidos", TABELAS, OUVE, pasta)
-    # Numa sala, este banco pode ser novo, e os dos outros serviços, da aula passada. Sem uma parte
-    # sorteada, o p-1 de hoje receberia as respostas que eles anotaram para o p-1 daquele dia.
-    sufixo = f"-{os.urandom(2).hex()}" if numa_sala(pasta) else ""
-    ids = gravar_pedidos(servico, pedidos_novos, sufixo)
-    if ids and not DO_LANCADOR:
-        gravados = ", ".join(ids) if len(ids) <= POUCOS else f"{len(ids)} pedidos"
-        dizer(f"pedidos: gravei {gravados}{lembrete}")
-    return servico
-
-
-def ler_opcoes() -> Namespace:
-    """Devolve as opções da linha de comando. Encerra o programa se uma está errada."""
-    parser = LinhaDeComando(__doc__)
-    parser.aceitar_pedidos()
-    parser.aceitar_passo()
-    parser.aceitar_modos({"--sem-pedido": "só ouve", "--so-enviar": "só grava o pedido e termina"})
-    return parser.ler(incompativeis={"--sem-pedido": parser.de_pedido, "--so-enviar": ["--passo"]})
-
-
-def main() -> None:
-    """Grava os pedidos da linha de comando e, sem --so-enviar, fica ouvindo a fila."""
-    configurar_terminal()
-    opcoes = ler_opcoes()
-    pedidos_novos = [] if opcoes.sem_pedido else ler_pedidos(opcoes)
-    enter = ouvir_entrada(opcoes.passo)
-    pasta = pasta_da_saga(opcoes.dados)
-    if opcoes.so_enviar:
-        abrir_e_gravar(pasta, pedidos_novos, ". Só um Pedidos com esta pasta de dados vai publicar")
-        return
-
-    from mensageria.conexao import ler_enderecos  # só aqui o serviço precisa do pika
-    from mensageria.consumidor import servir
-
-    enderecos = ler_enderecos()
-    servico = abrir_e_gravar(pasta, pedidos_novos)
-    servir(servico, nome_da_loja(pasta), enderecos, Interferencia(enter))
-
-
 if __name__ == "__main__":
-    main()
+    from principal import main_de_pedidos
+
+    main_de_pedidos(TABELAS, OUVE, gravar_pedidos, __doc__)

@@ -10,6 +10,7 @@ import zlib
 from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
+from typing import Any
 
 from comum.banco import Banco, ocupado
 from comum.terminal import WINDOWS, dizer, sair_com_erro
@@ -95,6 +96,19 @@ class Pasta:
         na_memoria = Banco()
         na_memoria.executescript(sql)
         return na_memoria
+
+    def ler_valor(self, nome_do_arquivo: str, consulta: str) -> Any:
+        """Devolve o primeiro valor que a consulta acha num banco, ou None. Não cria nada.
+
+        Também devolve None se falta a pasta, o arquivo ou a tabela, ou se o banco está danificado.
+        """
+        arquivo = self.caminho / nome_do_arquivo
+        if os.path.exists(arquivo):
+            with suppress(sqlite3.DatabaseError), closing(Banco(arquivo)) as banco:
+                banco.insistir("PRAGMA user_version")  # senão, um banco ocupado pareceria vazio
+                linha = banco.execute(consulta).fetchone()
+                return linha[0] if linha else None
+        return None
 
     def limpar(self, esquemas: Esquemas, outros_arquivos: list[str]) -> None:
         """Apaga os bancos e os outros arquivos da loja e cria bancos novos.

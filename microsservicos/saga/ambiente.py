@@ -5,40 +5,33 @@ junto com os bancos, para que os bancos novos não recebam os eventos antigos.
 """
 
 import os
-import re
 import sys
 import threading
 from collections.abc import Mapping
 from contextlib import closing
 from pathlib import Path
 
-from comum.pasta import RAIZ, Pasta
+from comum.pasta import Pasta
 from comum.terminal import ler_linhas, sair_com_erro, variavel
+from saga import sala
+from saga.coreografia import SERVICOS
 from saga.servico import RESPOSTAS, Servico, Tratador
 from saga.validacao import conferir_servico
 
 DO_LANCADOR = bool(variavel("DO_LANCADOR"))  # se foi orquestracao.py que iniciou este programa
 # É um banco, porque vários serviços podem criá-lo ao mesmo tempo. `rm *.db*` o apaga com os outros.
 ARQUIVO_DO_NOME = "loja.db"
-# A linha 1 da tabela é o nome da loja, e a 2 é o que estava em LOJA quando a pasta nasceu, ou "".
-NOMES = "CREATE TABLE IF NOT EXISTS nomes (nome)"
-
-
-def nome_escolhido() -> str:
-    """Devolve o nome que está na variável LOJA, ou "". Encerra o programa se ele não serve."""
-    nome = variavel("LOJA")
-    if not re.fullmatch(r"[\w-]*", nome):
-        sair_com_erro("LOJA: use só letras, dígitos, - e _")
-    return nome
+TABELA_DO_NOME = """
+CREATE TABLE IF NOT EXISTS loja (  -- tem uma linha só
+    nome TEXT NOT NULL, de_sala INTEGER NOT NULL);  -- de_sala: 1 se o nome veio da variável LOJA
+"""
 
 
 def pasta_da_saga(dados: Path | None) -> Pasta:
-    """Devolve a pasta dos bancos. dados: o valor de --dados. Cada LOJA tem o seu padrão."""
-    if not nome_escolhido():
-        return Pasta(dados, "microsservicos", "orquestracao.py")
-    padrao = RAIZ / "dados" / "lojas" / nome_escolhido()
-    pasta = Pasta(dados or padrao, "microsservicos", "orquestracao.py")
-    pasta.como_recomecar = "Para recomeçar do zero, ponha um nome novo em LOJA"
+    """Devolve a pasta dos bancos, sem criá-la. dados: o valor de --dados, se houver."""
+    pasta = Pasta(dados or sala.dados_da_sala(), "microsservicos", "orquestracao.py")
+    if sala.numa_sala(pasta):
+        pasta.como_recomecar = sala.COMO_RECOMECAR
     return pasta
 
 
@@ -47,21 +40,32 @@ def nome_da_loja(pasta: Pasta) -> str:
 
     Encerra o programa se a pasta já tem um nome, e LOJA pede outro.
     """
-    nome_novo = nome_escolhido() or f"loja-{os.urandom(3).hex()}"
-    with closing(pasta.abrir(ARQUIVO_DO_NOME, NOMES)) as banco:
-        comando = "INSERT OR IGNORE INTO nomes (rowid, nome) VALUES (1, ?), (2, ?)"
-        banco.execute(comando, (nome_novo, nome_escolhido()))
-        nome: str = banco.execute("SELECT nome FROM nomes WHERE rowid = 1").fetchone()[0]
-    if nome_escolhido() not in ("", nome):
-        sair_com_erro(f"{pasta.caminho} é da loja {nome}. Para LOJA={nome_novo}, use outra pasta")
+    escolhido = sala.nome_escolhido()
+    sorteado = f"loja-{os.urandom(3).hex()}"
+    with closing(pasta.abrir(ARQUIVO_DO_NOME, TABELA_DO_NOME)) as banco:
+        comando = "INSERT OR IGNORE INTO loja (rowid, nome, de_sala) VALUES (1, ?, ?)"
+        banco.execute(comando, (escolhido or sorteado, bool(escolhido)))
+        nome: str = banco.execute("SELECT nome FROM loja").fetchone()[0]
+    sala.recusar_outra_loja(pasta, nome)
     return nome
 
 
-def numa_sala(pasta: Pasta) -> bool:
-    """Diz se a pasta é de uma sala, ou seja, se LOJA está definida ou deu o nome a ela."""
-    with pasta.ler({"loja": NOMES}) as bancos:
-        consulta = "SELECT 1 FROM nomes WHERE rowid = 2 AND nome <> ''"
-        return bool(nome_escolhido() or bancos["loja"].execute(consulta).fetchall())
+def nome_gravado(pasta: Pasta) -> str:
+    """Devolve o nome que a pasta já tem, ou "". Ao contrário de `nome_da_loja`, não grava nada."""
+    return pasta.ler_valor(ARQUIVO_DO_NOME, "SELECT nome FROM loja") or ""
+
+
+def conferir_o_banco_de_pedidos(pasta: Pasta) -> None:
+    """Encerra o programa se pedidos.db sumiu, e outro serviço já respondeu a algum pedido.
+
+    Um banco novo começaria em p-1, e os outros serviços repetiriam as respostas antigas. Numa sala,
+    isso não acontece, porque os ids têm uma parte sorteada.
+    """
+    if os.path.exists(pasta.caminho / "pedidos.db") or sala.numa_sala(pasta):
+        return
+    outros = [f"{nome}.db" for nome in SERVICOS if nome != "pedidos"]
+    if any(pasta.ler_valor(arquivo, "SELECT 1 FROM respostas") for arquivo in outros):
+        sair_com_erro(f"pedidos.db sumiu, e a loja já teve pedidos. {pasta.como_recomecar}")
 
 
 def abrir_servico(nome: str, tabelas: str, ouve: Mapping[str, Tratador], pasta: Pasta) -> Servico:
@@ -70,7 +74,6 @@ def abrir_servico(nome: str, tabelas: str, ouve: Mapping[str, Tratador], pasta: 
         conferir_servico(nome, ouve)
     except ValueError as erro:
         sair_com_erro(f"{Path(sys.argv[0]).name}, que inicia o serviço {nome!r}: {erro}")
-    nome_da_loja(pasta)  # uma pasta nova ganha o nome antes de ganhar um banco
     return Servico(nome, ouve, pasta.abrir(f"{nome}.db", tabelas + RESPOSTAS))
 
 

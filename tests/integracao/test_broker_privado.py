@@ -50,10 +50,10 @@ def test_os_servicos_esperam_um_rabbitmq_que_dorme(isolada):
     assert isolada.vendas() == sucessos(1)
 
 
-def test_se_o_rabbitmq_emprestado_e_desligado_o_conselho_do_lancador_liga_outro(isolada):
+def test_se_o_rabbitmq_emprestado_e_desligado_iniciar_rabbitmq_py_de_novo_liga_outro(isolada):
     dono = isolada.iniciar(RABBITMQ, ate="pronto")
     lancador = isolada.iniciar(f"{LANCADOR} --sem-pedido", ate="envio: ouvindo")
-    assert lancador.linhas_com("se ele for desligado, digite rabbitmq duas vezes")
+    assert lancador.linhas_com("se ele for desligado, inicie rabbitmq.py de novo")
     dono.matar()
     esperar(lambda: not isolada.processos("beam.smp"), "o fim do nó")
     for palavra in "sucesso", "rabbitmq", "rabbitmq":
@@ -107,12 +107,7 @@ def test_quem_ligou_o_no_nao_da_conselho_porque_liga_outro_sozinho(servidor):
 
 def test_quem_usa_o_rabbitmq_de_outro_diz_o_que_fazer_se_ele_for_desligado(vizinha):
     rabbitmq = vizinha.iniciar(RABBITMQ, ate="se ele for desligado")
-    assert "inicie este programa de novo" in rabbitmq.tela
-
-
-def test_um_lancador_que_nao_le_o_teclado_nao_manda_digitar(vizinha):
-    tela = vizinha.rodar(f"{LANCADOR} --ate-concluir")
-    assert "inicie este programa de novo" in tela and "digite rabbitmq" not in tela
+    assert "inicie rabbitmq.py de novo" in rabbitmq.tela
 
 
 SEM_RABBITMQ_INSTALADO = "import shutil; shutil.which = lambda nome: None"

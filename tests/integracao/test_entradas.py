@@ -208,6 +208,41 @@ def test_um_sql_que_mudou_e_dito_e_o_programa_segue(maquina, antes, depois):
     assert maquina.fins("monolito")["p-2"] == "concluido"
 
 
+# --- loja.db, que guarda o nome da loja ---
+
+
+def danificar_o_nome(maquina):
+    (maquina.dados / "microsservicos/loja.db").write_bytes(NAO_E_UM_BANCO)
+
+
+def trocar_a_tabela_do_nome(maquina):
+    """Deixa loja.db como se outra versão do código o tivesse criado."""
+    maquina.sql("microsservicos/loja", "ALTER TABLE loja RENAME TO nomes")
+    maquina.sql("microsservicos/loja", "PRAGMA user_version = 1")
+
+
+@pytest.mark.parametrize("comando", [ENVIAR, f"{LANCADOR} --estado"])
+def test_um_nome_danificado_e_recusado_com_o_comando_que_recomeca(maquina, comando):
+    maquina.rodar(ENVIAR)
+    danificar_o_nome(maquina)
+    exigir_nesta_ordem(maquina.recusa(comando), "loja.db está danificado", "--limpar")
+
+
+@pytest.mark.parametrize("mexer", [danificar_o_nome, trocar_a_tabela_do_nome])
+def test_limpar_apaga_um_nome_que_nao_consegue_ler(maquina, mexer):
+    maquina.rodar(ENVIAR)
+    mexer(maquina)
+    maquina.rodar(f"{LANCADOR} --limpar")
+    assert not (maquina.dados / "microsservicos/loja.db").exists()
+
+
+def test_sem_a_tabela_do_nome_uma_linha_avisa_e_o_programa_segue(maquina):
+    maquina.rodar(ENVIAR)
+    trocar_a_tabela_do_nome(maquina)
+    assert maquina.rodar(ENVIAR).count("o SQL do código mudou") == 1
+    assert list(maquina.fins()) == ["p-1", "p-2"]
+
+
 # --- o ambiente ---
 
 
@@ -219,12 +254,18 @@ def test_um_endereco_errado_e_recusado_sem_mostrar_a_senha(maquina, programa):
     assert not maquina.dados.exists()
 
 
-@pytest.mark.parametrize("programa", [ESTOQUE, LANCADOR, RABBITMQ])
+@pytest.mark.parametrize("programa", [PEDIDOS, ESTOQUE, LANCADOR, RABBITMQ])
 def test_sem_o_pika_o_programa_diz_como_instalar(maquina, programa):
     maquina.rodar_antes("import sys; sys.modules['pika'] = None")
     linha = maquina.recusa(programa)
     for conselho in ".venv/bin/activate", "sh microsservicos/instalar.sh", "pip install -r":
         assert conselho in linha
+
+
+def test_so_enviar_nao_precisa_do_pika(maquina):
+    maquina.rodar_antes("import sys; sys.modules['pika'] = None")
+    maquina.rodar(ENVIAR)
+    assert maquina.fins() == {"p-1": "pendente"}
 
 
 def test_sem_o_rabbitmq_instalado_a_linha_aponta_o_readme(isolada):

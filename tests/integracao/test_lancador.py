@@ -2,12 +2,23 @@
 
 import os
 import re
+import shutil
 import signal
 from types import SimpleNamespace
 
 import pytest
 
-from programas import ENVIAR, ESTOQUE, LANCADOR, PEDIDOS, Maquina, cabe_na_tela, esperar, sucessos
+from programas import (
+    ENVIAR,
+    ESTOQUE,
+    LANCADOR,
+    PEDIDOS,
+    Maquina,
+    cabe_na_tela,
+    esperar,
+    exigir_nesta_ordem,
+    sucessos,
+)
 
 pytestmark = pytest.mark.usefixtures("rabbitmq")
 
@@ -100,13 +111,26 @@ def test_uma_loja_nova_no_lugar_da_pasta_movida_tambem_nao_tem_veredito(maquina)
     assert not lancador.linhas_com("^Veredito")
 
 
-@pytest.mark.parametrize(
-    "cenario", ["sem-estoque", pytest.param("sucesso", marks=pytest.mark.longo)]
+# --- pedidos.db sumiu ---
+
+
+@pytest.fixture(
+    scope="module", params=["sem-estoque", pytest.param("sucesso", marks=pytest.mark.longo)]
 )
-def test_sem_o_banco_de_pedidos_o_lancador_nao_inicia_nem_grava_nada(maquina, cenario):
-    maquina.rodar(f"{LANCADOR} --cenario {cenario} --ate-concluir")
-    maquina.apagar("microsservicos/pedidos.db*")
-    assert "--limpar" in maquina.recusa(f"{LANCADOR} --cep 69900-062 --ate-concluir")
+def sem_o_banco_de_pedidos(tmp_path_factory, request):
+    """Uma pasta de dados em que um pedido terminou e, depois, pedidos.db foi apagado."""
+    with Maquina(tmp_path_factory.mktemp("sumiu")) as maquina:
+        maquina.rodar(f"{LANCADOR} --cenario {request.param} --ate-concluir")
+        maquina.apagar("microsservicos/pedidos.db*")
+        return maquina.dados
+
+
+@pytest.mark.parametrize(
+    "comando", [f"{LANCADOR} --ate-concluir", ENVIAR, PEDIDOS, f"{PEDIDOS} --sem-pedido"]
+)
+def test_ninguem_recria_o_banco_de_pedidos_que_sumiu(maquina, sem_o_banco_de_pedidos, comando):
+    shutil.copytree(sem_o_banco_de_pedidos, maquina.dados)
+    exigir_nesta_ordem(maquina.recusa(comando), "pedidos.db sumiu", "--limpar")
     assert not (maquina.dados / "microsservicos/pedidos.db").exists()
 
 

@@ -10,7 +10,7 @@ import sys
 import pytest
 
 from comum.terminal import MORTO
-from programas import ENVIAR, ESTOQUE, LANCADOR, PAGAMENTOS, PEDIDOS
+from programas import ENVIAR, ESTOQUE, LANCADOR, PAGAMENTOS, PEDIDOS, exigir_nesta_ordem
 from saga.coreografia import SERVICOS
 
 com_e_sem_a_variavel = pytest.mark.parametrize(
@@ -194,10 +194,40 @@ def test_com_loja_o_lancador_nao_inicia_nem_grava_nada(maquina, loja, opcoes):
     assert not maquina.dados.exists()
 
 
-def test_com_loja_limpar_pede_um_nome_novo(maquina, loja):
+@pytest.fixture
+def de_estoque(maquina, loja, rabbitmq):
+    """O computador de Estoque, que já reservou dois livros, num terminal sem LOJA."""
+    no_computador(maquina, "davi").iniciar(PEDIDOS)
+    no_computador(maquina, "eva").iniciar(ESTOQUE, ate="estoque.reservado").matar()
+    maquina.ambiente["LOJA"] = ""
+    return maquina
+
+
+def test_so_com_dados_o_lancador_tambem_nao_inicia_nem_grava_nada(de_estoque):
+    linha = de_estoque.recusa(f"{LANCADOR} --ate-concluir")
+    exigir_nesta_ordem(linha, "cada um inicia só o seu serviço", "--dados")
+    assert not (de_estoque.dados / "microsservicos/pedidos.db").exists()
+
+
+def test_numa_sala_o_banco_de_pedidos_pode_nascer_ao_lado_de_um_que_ja_respondeu(de_estoque):
+    de_estoque.rodar(ENVIAR)
+    assert list(de_estoque.fins().values()) == ["pendente"]
+
+
+@com_e_sem_a_variavel
+def test_limpar_nao_apaga_nada_e_pede_um_nome_novo(maquina, loja, com_loja):
     maquina.rodar(f"{ENVIAR} --id p-1")
-    assert "nome novo em LOJA" in maquina.recusa(f"{LANCADOR} --limpar")
+    maquina.ambiente["LOJA"] = loja if com_loja else ""
+    assert "nome novo em LOJA e não use --dados" in maquina.recusa(f"{LANCADOR} --limpar")
     assert maquina.fins() == {"p-1": "pendente"}
+
+
+@com_e_sem_a_variavel
+def test_o_conselho_para_um_banco_danificado_e_um_nome_novo(maquina, loja, com_loja):
+    maquina.rodar(ENVIAR)
+    (maquina.dados / "microsservicos/estoque.db").write_text("isto não é um banco", "utf-8")
+    maquina.ambiente["LOJA"] = loja if com_loja else ""
+    exigir_nesta_ordem(maquina.recusa(ESTOQUE), "danificado", "nome novo em LOJA")
 
 
 @pytest.mark.parametrize("comando", [ENVIAR, ESTOQUE, f"{LANCADOR} --estado"])
