@@ -10,8 +10,15 @@ from subprocess import Popen
 
 from comum.opcoes import LinhaDeComando
 from comum.terminal import configurar_terminal, dizer
-from mensageria.broker_privado import ligar_no, livre, servidor_instalado
-from mensageria.conexao import NINGUEM_RESPONDE, Espera, SemConexao, conectar, ler_enderecos
+from mensageria.broker_privado import desta_maquina, ligar_no, livre, servidor_instalado
+from mensageria.conexao import (
+    NINGUEM_RESPONDE,
+    Espera,
+    NinguemAtendeu,
+    SemConexao,
+    conectar,
+    ler_enderecos,
+)
 from saga.ambiente import ouvir_entrada
 
 # Não tomamos a porta de um RabbitMQ que já estava ligado, porque ele pode estar só reiniciando.
@@ -33,13 +40,17 @@ def main() -> None:
 def achar_ou_ligar() -> Popen[bytes] | None:
     """Espera até um RabbitMQ responder. Devolve o processo dele, se fomos nós que o ligamos."""
     enderecos = ler_enderecos()
+    maquina, porta = enderecos[0].host, enderecos[0].port
     espera = Espera("rabbitmq")
     nosso_no = None
     while True:
         try:
             conexao, onde = conectar(enderecos)
         except SemConexao as erro:
-            if not nosso_no and livre(enderecos[0].host, enderecos[0].port):
+            primeira_vez = not espera.motivos_ditos
+            if primeira_vez and isinstance(erro, NinguemAtendeu) and not desta_maquina(maquina):
+                dizer(f"rabbitmq: não ligo um, porque {maquina} não é um IPv4 desta máquina")
+            if not nosso_no and livre(maquina, porta):
                 nosso_no = ligar_no(enderecos[0])
             elif nosso_no and nosso_no.poll() is not None:
                 sys.exit("rabbitmq: o RabbitMQ que liguei parou antes de responder")
@@ -49,7 +60,7 @@ def achar_ou_ligar() -> Popen[bytes] | None:
         else:
             conexao.close()
             dizer("rabbitmq: pronto" if nosso_no else f"rabbitmq: usando o que responde em {onde}")
-            if not nosso_no and servidor_instalado() and livre(enderecos[0].host, porta=0):
+            if not nosso_no and servidor_instalado() and desta_maquina(maquina):
                 dizer(SE_FOR_DESLIGADO)
             return nosso_no
 

@@ -50,12 +50,17 @@ def servidor_instalado() -> str | None:
 
 
 def livre(maquina: str, porta: int) -> bool:
-    """Diz se o nome ou o IP é desta máquina e a porta está livre. A porta 0 é qualquer uma."""
+    """Diz se o nome ou o IP é desta máquina e a porta está livre."""
     try:
         socket.create_server((maquina, porta)).close()
     except OSError:
         return False
     return True
+
+
+def desta_maquina(maquina: str) -> bool:
+    """Diz se o nome ou o IP leva a um endereço IPv4 desta máquina."""
+    return livre(maquina, porta=0)  # a porta 0 é qualquer uma
 
 
 def porta_livre() -> int:
@@ -67,7 +72,7 @@ def porta_livre() -> int:
 def ligar_no(endereco: URLParameters) -> subprocess.Popen[bytes]:
     """Liga um nó com o usuário e a senha do endereço e devolve o processo, sem esperar por ele.
 
-    Encerra o programa no Windows ou se o RabbitMQ não está instalado.
+    Encerra o programa no Windows, sem o RabbitMQ instalado ou se o usuário ou a senha não é ASCII.
     """
     servidor = servidor_instalado()
     if not servidor:
@@ -79,6 +84,8 @@ def ligar_no(endereco: URLParameters) -> subprocess.Popen[bytes]:
     porta_da_pagina = porta_livre()
     usuario = endereco.credentials
     assert isinstance(usuario, PlainCredentials)
+    if not f"{usuario.username!s}{usuario.password!s}".isascii():  # o nó recusaria todo mundo
+        sair_com_erro("RABBITMQ_URL: use um usuário e uma senha sem acentos nem cedilha (só ASCII)")
     senha = "guest" if usuario.password == "guest" else "em RABBITMQ_URL"
     dizer(f"rabbitmq: ligando um em {ip}:{endereco.port}, o que demora um pouco. A página dele:")
     dizer(f"  http://localhost:{porta_da_pagina} (usuário {usuario.username}, senha {senha})")

@@ -39,6 +39,10 @@ class SemConexao(AMQPError):
     """Não dá para usar o RabbitMQ agora. O texto diz por quê."""
 
 
+class NinguemAtendeu(SemConexao):
+    """Não achamos um RabbitMQ em nenhum dos endereços. Um que recusa a senha atendeu."""
+
+
 def ler_enderecos() -> list[URLParameters]:
     """Devolve os endereços de RABBITMQ_URL. Encerra o programa se um deles não é AMQP."""
     urls = variavel("RABBITMQ_URL") or URL_PADRAO
@@ -59,15 +63,20 @@ def _ler_endereco(url: str) -> URLParameters:
 def conectar(enderecos: list[URLParameters]) -> tuple[Connection, str]:
     """Entra no primeiro endereço que aceitar. Devolve a conexão e "máquina:porta".
 
-    Se nenhum aceita, levanta SemConexao, com o motivo de cada um.
+    Se nenhum aceita, levanta SemConexao ou NinguemAtendeu, com o motivo de cada um.
     """
+    causas = []
     motivos = []
     for endereco in enderecos:
         onde = f"{endereco.host}:{endereco.port}"
         try:
             return Connection(endereco), onde
         except (AMQPError, workflow.AMQPConnectorException, OSError) as erro:
-            motivos.append(f"{onde}: {explicar(_desembrulhar(erro))}")
+            causa = _desembrulhar(erro)
+            causas.append(causa)
+            motivos.append(f"{onde}: {explicar(causa)}")
+    if all(isinstance(causa, OSError) for causa in causas):  # erros da rede, e não do RabbitMQ
+        raise NinguemAtendeu("; ".join(motivos))
     raise SemConexao("; ".join(motivos))
 
 

@@ -4,6 +4,9 @@ import os
 import re
 import signal
 import socket
+from contextlib import suppress
+from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -63,12 +66,14 @@ def test_se_o_rabbitmq_emprestado_e_desligado_iniciar_rabbitmq_py_de_novo_liga_o
 
 # --- estes testes dividem um nó ---
 
+IP_DA_SALA = "127.0.0.2"  # é desta máquina, mas não é o de localhost
+
 
 @pytest.fixture(scope="module")
 def servidor(tmp_path_factory):
     """Uma máquina cujo primeiro programa é o rabbitmq.py que ligou um nó, com a senha "segredo"."""
     with Maquina(tmp_path_factory.mktemp("servidor")) as maquina:
-        maquina.ambiente["RABBITMQ_URL"] = f"amqp://turma:segredo@localhost:{porta_livre()}/"
+        maquina.ambiente["RABBITMQ_URL"] = f"amqp://turma:segredo@{IP_DA_SALA}:{porta_livre()}/"
         maquina.iniciar(RABBITMQ, ate="pronto")
         yield maquina
 
@@ -81,11 +86,36 @@ def test_a_senha_nao_aparece_na_lista_de_processos(servidor):
     assert servidor.processos("beam.smp") and not servidor.processos("segredo")
 
 
-def test_a_pagina_do_no_so_atende_em_localhost(servidor):
+def portas_abertas(maquina):
+    """Devolve as portas TCP em que algum processo desta máquina espera conexões (man proc_net)."""
+    abertos = set()
+    for pid in maquina.processos():
+        for descritor in Path(f"/proc/{pid}/fd").glob("*"):
+            with suppress(OSError):  # foi fechado agora
+                abertos.add(os.readlink(descritor))
+    portas = set()
+    for tabela in Path("/proc/net").glob("tcp*"):
+        for linha in tabela.read_text("ascii").splitlines()[1:]:
+            campos = linha.split()
+            endereco, estado, inode = campos[1], campos[3], campos[9]
+            if estado == "0A" and f"socket:[{inode}]" in abertos:  # 0A é LISTEN
+                portas.add(int(endereco.partition(":")[2], 16))
+    return portas
+
+
+def atende(ip, porta):
+    with socket.socket() as cliente:
+        return cliente.connect_ex((ip, porta)) == 0
+
+
+def test_no_ip_da_sala_so_a_porta_amqp_atende(servidor):
+    amqp = urlsplit(servidor.ambiente["RABBITMQ_URL"]).port
+    assert [porta for porta in portas_abertas(servidor) if atende(IP_DA_SALA, porta)] == [amqp]
+
+
+def test_a_pagina_do_no_atende_no_endereco_que_a_tela_diz(servidor):
     porta = int(re.search(r"http://localhost:(\d+)", servidor.programas[0].tela)[1])
-    socket.create_connection(("127.0.0.1", porta)).close()
-    with pytest.raises(ConnectionRefusedError):
-        socket.create_connection(("127.0.0.2", porta))  # outro endereço desta máquina
+    assert atende("localhost", porta)
 
 
 def test_quem_erra_a_senha_fica_sabendo(servidor, maquina):
@@ -96,7 +126,7 @@ def test_quem_erra_a_senha_fica_sabendo(servidor, maquina):
 
 @pytest.fixture
 def vizinha(servidor, maquina):
-    """Uma máquina que acha o nó do servidor em localhost."""
+    """Uma máquina que tem o endereço do nó do servidor."""
     maquina.ambiente["RABBITMQ_URL"] = servidor.ambiente["RABBITMQ_URL"]
     return maquina
 
@@ -124,3 +154,9 @@ def test_quem_nao_teria_como_ligar_outro_nao_promete_isso(vizinha, ambiente):
     vizinha.rodar_antes(ambiente)
     tela = vizinha.rodar(f"{LANCADOR} --ate-concluir")
     assert "usando o que responde" in tela and "se ele for desligado" not in tela
+
+
+def test_se_o_rabbitmq_de_outra_maquina_recusa_a_senha_a_tela_nao_culpa_o_ip(vizinha):
+    vizinha.rodar_antes(EM_OUTRA_MAQUINA)
+    vizinha.ambiente["RABBITMQ_URL"] = vizinha.ambiente["RABBITMQ_URL"].replace("segredo", "outra")
+    assert "não ligo um" not in vizinha.iniciar(RABBITMQ, ate="recusou").tela

@@ -273,6 +273,33 @@ def test_sem_o_rabbitmq_instalado_a_linha_aponta_o_readme(isolada):
     assert "README" in isolada.recusa(RABBITMQ)
 
 
+@pytest.mark.so_linux
+@pytest.mark.parametrize(
+    "antes, depois", [("segredo", "computação"), ("segredo", "p%C3%A3o"), ("turma", "joão")]
+)
+def test_com_um_acento_no_usuario_ou_na_senha_nenhum_rabbitmq_e_ligado(isolada, antes, depois):
+    isolada.ambiente["RABBITMQ_URL"] = isolada.ambiente["RABBITMQ_URL"].replace(antes, depois)
+    linha = isolada.recusa(RABBITMQ)
+    assert "sem acentos" in linha and depois not in linha
+
+
+REDE_QUE_RECUSA = """import errno, socket
+def recusar(soquete, endereco):
+    print("uma tentativa", flush=True)
+    raise OSError(errno.{codigo}, "")
+socket.socket.connect = recusar"""
+
+
+@pytest.mark.so_linux
+@pytest.mark.parametrize("codigo", ["ECONNREFUSED", "EHOSTUNREACH", "ETIMEDOUT"])
+def test_com_o_ip_de_outra_maquina_rabbitmq_py_diz_uma_vez_por_que_so_espera(maquina, codigo):
+    maquina.ambiente["RABBITMQ_URL"] = "amqp://203.0.113.7/"  # um IP reservado para exemplos
+    maquina.rodar_antes(REDE_QUE_RECUSA.format(codigo=codigo))
+    rabbitmq = maquina.iniciar(RABBITMQ)
+    rabbitmq.esperar_linha("uma tentativa", vezes=3)
+    assert len(rabbitmq.linhas_com("não ligo um, porque 203.0.113.7 .* desta máquina")) == 1
+
+
 def test_um_python_antigo_e_recusado(maquina):
     maquina.rodar_antes("import sys; sys.version_info = (3, 9, 6)")
     assert "Python 3.10" in maquina.recusa(LANCADOR)
