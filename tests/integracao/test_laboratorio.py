@@ -13,7 +13,7 @@ from pika import Connection, URLParameters
 
 from comum.pasta import RAIZ
 from mensageria.broker_privado import porta_livre
-from programas import ENVIAR, Maquina, esperar
+from programas import PEDIDOS, Maquina, esperar
 from saga.coreografia import SERVICOS
 
 pytestmark = [pytest.mark.longo, pytest.mark.so_linux]
@@ -27,58 +27,77 @@ class Sala:
 
     def __init__(self, computadores):
         self.computadores = computadores  # {"servidor" ou o nome de um serviço: a máquina dele}
-        self.blocos = iter(re.findall(r"^```\w+\n(.*?)^```", EXPERIMENTO, re.M | re.S))
-        self.telas = {}  # com as mesmas chaves, o programa que fica rodando em cada um
+        experimento = EXPERIMENTO.replace("192.168.0.10:5673", f"127.0.0.2:{porta_livre()}")
+        self.blocos = iter(re.findall(r"^```\w+\n(.*?)^```", experimento, re.M | re.S))
+        self.telas = {}  # com as mesmas chaves, o último programa do terminal de cada um
 
     def proximo_bloco(self):
         """Devolve as linhas dele."""
         return next(self.blocos).splitlines()
 
     def digitar(self, quem, comando):
-        """Digita um comando num terminal novo de um computador e devolve o programa."""
-        return self.computadores[quem].executar(sys.executable, *comando.split()[1:])
+        """Digita um comando no único terminal de um computador, que precisa estar livre."""
+        assert quem not in self.telas or self.telas[quem].poll() is not None
+        self.telas[quem] = self.computadores[quem].executar(sys.executable, *comando.split()[1:])
 
-    def conferir(self, *programas):
-        """O próximo bloco tem uma linha da tela de cada programa. Espera cada uma aparecer."""
-        for programa, linha in zip(programas, self.proximo_bloco(), strict=True):
-            esperar(lambda programa=programa, linha=linha: programa.linhas_como(linha), linha)
+    def teclar_ctrl_c(self, quem):
+        """Encerra o programa desse terminal, que ainda precisa estar rodando."""
+        programa = self.telas[quem]
+        assert programa.poll() is None, programa.tela
+        programa.send_signal(signal.SIGINT)
+        programa.wait()
+
+    def procurar(self, quem, linha):
+        """Espera esta linha do plano aparecer na tela de um computador."""
+        esperar(lambda: self.telas[quem].linhas_como(linha), linha)
+
+    def conferir(self, *nomes):
+        """O próximo bloco tem uma linha da tela de cada um destes. Espera cada uma aparecer."""
+        for quem, linha in zip(nomes, self.proximo_bloco(), strict=True):
+            self.procurar(quem, linha)
 
     def ligar_tudo(self):
         """Define as variáveis, liga o RabbitMQ e os serviços e espera o primeiro pedido."""
         no_bash, _ = self.proximo_bloco()
-        no_bash = no_bash.replace("192.168.0.10:5673", f"127.0.0.1:{porta_livre()}")
         for computador in self.computadores.values():
             computador.ambiente |= dict(re.findall(r"(\w+)=(\S+)", no_bash))
-        self.telas["servidor"] = self.digitar("servidor", *self.proximo_bloco())
-        self.conferir(self.telas["servidor"])
-        for nome, comando in zip(SERVICOS, self.proximo_bloco(), strict=True):
-            self.telas[nome] = self.digitar(nome, comando)
-        self.conferir(*(self.telas[nome] for nome in SERVICOS))
+        self.digitar("servidor", *self.proximo_bloco())
+        for linha in self.proximo_bloco():
+            self.procurar("servidor", linha)
+        esperadas = {}
+        for nome in SERVICOS:
+            self.digitar(nome, *self.proximo_bloco())
+            (esperadas[nome],) = self.proximo_bloco()
+        for nome, linha in esperadas.items():
+            self.procurar(nome, linha)
 
     def pedir_com_a_tampa_fechada(self):
         """Para o processo de Pagamentos, manda o segundo pedido e vê até onde ele chega."""
         self.telas["pagamentos"].send_signal(signal.SIGSTOP)
-        self.conferir(self.digitar("pedidos", *self.proximo_bloco()))
-        self.conferir(self.telas["pedidos"], self.telas["estoque"])
+        self.teclar_ctrl_c("pedidos")
+        self.digitar("pedidos", *self.proximo_bloco())
+        self.conferir("pedidos")
+        self.conferir("pedidos", "estoque")
         assert not self.telas["envio"].linhas_com("p-2")
 
     def abrir_a_tampa(self):
         """Deixa Pagamentos continuar e espera o fim do segundo pedido."""
         self.telas["pagamentos"].send_signal(signal.SIGCONT)
-        self.conferir(self.telas["pagamentos"], self.telas["envio"], self.telas["pedidos"])
+        self.conferir("pagamentos", "envio", "pedidos")
 
     def olhar_os_bancos(self):
-        """Digita o último comando do experimento nos quatro computadores."""
+        """Em cada grupo, encerra o serviço e digita o último comando do experimento."""
         (comando,) = self.proximo_bloco()
-        self.conferir(*(self.digitar(nome, comando) for nome in SERVICOS))
+        for nome in SERVICOS:
+            self.teclar_ctrl_c(nome)
+            self.digitar(nome, comando)
+        self.conferir(*SERVICOS)
         assert list(self.blocos) == []
 
     def ir_embora(self):
         """Tecla Ctrl-C em cada terminal."""
-        for programa in self.telas.values():
-            assert programa.poll() is None, programa.tela
-            programa.send_signal(signal.SIGINT)
-            programa.wait()
+        for quem in self.telas:
+            self.teclar_ctrl_c(quem)
 
 
 @pytest.fixture
@@ -131,6 +150,7 @@ def test_na_segunda_semana_com_pedidos_em_outro_computador_bruno_e_recusado(sala
 
     segunda = Sala(sala.computadores | {"pedidos": computador("outro")})  # com a mesma LOJA
     segunda.ligar_tudo()
-    segunda.digitar("pedidos", f"python {ENVIAR} --cenario pagamento-recusado")
+    segunda.teclar_ctrl_c("pedidos")
+    segunda.digitar("pedidos", f"python {PEDIDOS} --cenario pagamento-recusado")
     segunda.telas["pedidos"].esperar_linha("^p-2.*● pedido")
     assert segunda.telas["pedidos"].linhas_com("^p-2.*pedido.cancelado: saldo insuficiente")
