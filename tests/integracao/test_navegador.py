@@ -277,6 +277,8 @@ def test_a_capa_diz_que_um_algarismo_aposta(pagina):
         ("capitulo=disputa&passo=0", ["ArrowDown"], "2Só no 2PC"),
         (PRIMEIRA_SITUACAO, ["ArrowDown", "ArrowDown"], "3Saga"),
         (PRIMEIRA_SITUACAO, ["ArrowDown", "ArrowUp"], "1Um COMMIT só"),
+        ("capitulo=disputa&passo=0", ["ArrowRight"], "2Só no 2PC"),
+        (PRIMEIRA_SITUACAO, ["ArrowRight", "ArrowLeft"], "1Um COMMIT só"),
     ],
 )
 def test_quem_chega_a_uma_aposta_pelo_tab_escolhe_com_as_setas(pagina, parada, setas, opcao):
@@ -295,14 +297,19 @@ def test_quem_chega_a_lista_pelo_tab_escolhe_com_as_setas(pagina, antes, seta, c
     assert onde_esta(pagina) == f"capitulo=explore&passo=0&caso=coordenador-{caso}"
 
 
+NUMA_APOSTA = "capitulo=resumo&passo={}", 2, "input"
+NA_LISTA = "capitulo=explore&passo={}&caso=coordenador-4", 1, "select"
+
+
 @pytest.mark.parametrize(
-    "tecla, sentido", [("ArrowRight", 1), ("PageDown", 1), ("ArrowLeft", -1), ("PageUp", -1)]
-)
-@pytest.mark.parametrize(
-    "parada, passo, foco",
+    "parada, passo, foco, tecla, sentido",
     [
-        ("capitulo=resumo&passo={}", 2, "input"),
-        ("capitulo=explore&passo={}&caso=coordenador-4", 1, "select"),
+        (*NUMA_APOSTA, "PageDown", 1),
+        (*NUMA_APOSTA, "PageUp", -1),
+        (*NA_LISTA, "PageDown", 1),
+        (*NA_LISTA, "PageUp", -1),
+        (*NA_LISTA, "ArrowRight", 1),
+        (*NA_LISTA, "ArrowLeft", -1),
     ],
 )
 def test_as_outras_teclas_viram_a_pagina_mesmo_depois_do_tab(
@@ -317,17 +324,26 @@ def test_as_outras_teclas_viram_a_pagina_mesmo_depois_do_tab(
 def test_fora_da_aposta_a_seta_para_baixo_volta_a_avancar(pagina):
     abrir(pagina, PRIMEIRA_SITUACAO)
     tab_ate(pagina, "input")
-    teclar(pagina, "ArrowRight", "ArrowDown", "ArrowDown")
+    teclar(pagina, "PageDown", "ArrowDown", "ArrowDown")
     assert (onde_esta(pagina), marcadas(pagina)) == ("capitulo=resumo&passo=5", [])
 
 
 @pytest.mark.parametrize("antes", [[], ["Tab"]], ids=["so-o-mouse", "ja-usou-o-tab"])
-def test_depois_de_um_clique_numa_opcao_a_seta_para_baixo_avanca(pagina, antes):
+@pytest.mark.parametrize("seta", ["ArrowDown", "ArrowRight"])
+def test_depois_de_um_clique_numa_opcao_a_seta_avanca(pagina, antes, seta):
     abrir(pagina, PRIMEIRA_SITUACAO)
     teclar(pagina, *antes)
     pagina.clicar(".atual label")
-    pagina.teclar("ArrowDown")
+    pagina.teclar(seta)
     assert (onde_esta(pagina), marcadas(pagina)) == ("capitulo=resumo&passo=3", ["1Um COMMIT só"])
+
+
+@pytest.mark.parametrize("seta", ["ArrowDown", "ArrowRight"])
+def test_depois_de_um_algarismo_a_seta_avanca_mesmo_para_quem_veio_pelo_tab(pagina, seta):
+    abrir(pagina, PRIMEIRA_SITUACAO)
+    tab_ate(pagina, "input")
+    teclar(pagina, "3", seta)
+    assert (onde_esta(pagina), marcadas(pagina)) == ("capitulo=resumo&passo=3", ["3Saga"])
 
 
 @pytest.mark.parametrize("foco", ['[href$="=queda"]', "#recuar"])
@@ -353,6 +369,28 @@ def test_quem_anda_pelo_botao_continua_com_o_foco_nele(pagina):
     tab_ate(pagina, "#avancar")
     teclar(pagina, "Enter", "Enter", " ")
     assert onde_esta(pagina) == "capitulo=sucesso&passo=3"
+
+
+@pytest.mark.parametrize(
+    "parada, botao, herdeiro",
+    [
+        ("capitulo=explore&passo=1&caso=coordenador-4", "#avancar", "caso"),
+        ("capitulo=problema", "#recuar", "avancar"),
+        ("capitulo=sucesso&passo=1&quadro=0", "#passo-atras", "avancar"),
+    ],
+)
+def test_um_botao_que_some_passa_o_foco_adiante(pagina, parada, botao, herdeiro):
+    abrir(pagina, parada)
+    tab_ate(pagina, botao)
+    pagina.teclar("Enter")
+    assert pagina.avaliar("document.activeElement.id") == herdeiro
+
+
+def test_quem_chega_ao_fim_de_um_caso_pela_seta_nao_troca_de_caso_com_ela(pagina):
+    abrir(pagina, "capitulo=explore&passo=1&caso=coordenador-4")
+    tab_ate(pagina, "#avancar")
+    teclar(pagina, "ArrowDown", "ArrowDown")
+    assert onde_esta(pagina) == "capitulo=explore&passo=2&caso=coordenador-4"
 
 
 # --- o tamanho da janela ---

@@ -36,10 +36,12 @@ function irAoQuadro(numero, tocando = false) {
     lado.style.setProperty("--t", passos[quadro] ?? passos.at(-1));
   }
   frases().forEach((frase, n) => (frase.hidden = n !== (tocando ? ultimo : quadro)));
+  const comOFoco = um("footer :focus");
   um("#devagar").hidden = ultimo === 0;
   um("#quadro").textContent = noMeio ? `passo ${quadro}/${ultimo}` : "um passo";
   um("#recuar").disabled = !vizinha(-1);
   um("#avancar").disabled = !vizinha(1) && !noMeio;
+  if (comOFoco?.closest(":disabled, [hidden]")) passarOFoco();
   falar();
 }
 
@@ -145,6 +147,7 @@ const marcada = (aposta) => todos("input", aposta).findIndex((opcao) => opcao.ch
 function apostar(tecla) {
   const opcao = todos("input", atual)[tecla - 1];
   if (!opcao) return;
+  focoPeloTab = false;
   opcao.click();
   if (um("input:focus", atual)) opcao.focus(); // senão, o espaço marcaria de novo a que foi clicada
 }
@@ -170,7 +173,7 @@ function limparAsApostas() {
   for (const opcao of todos("input")) opcao.checked = false;
   conferirAsApostas();
   gravarOEndereco();
-  um("#avancar").focus(); // o botão que tinha o foco sumiu
+  passarOFoco();
 }
 
 // Só uma mudança de capítulo entra no histórico. Cada aposta é um algarismo.
@@ -205,29 +208,39 @@ function abrir(fragmento, deFora = true) {
 
 // --- o teclado e os botões ---
 
-// As abas e os botões do rodapé nunca saem de cena. Se ficassem com o foco, um Enter acionaria o que
-// o leitor deixou várias paradas atrás.
+// As abas e os botões do rodapé não saem de cena com a parada. Se ficassem com o foco, um Enter
+// acionaria o que o leitor deixou várias paradas atrás.
 function soltarOFoco() {
   um("nav :focus, footer :focus")?.blur();
 }
 
+// O botão que tinha o foco sumiu. Avançar só some no fim de um caso, e aí resta escolher outro.
+function passarOFoco() {
+  um(um("#avancar").disabled ? "#caso" : "#avancar").focus({ preventScroll: true });
+}
+
 // Um passador de slides manda setas ou PageDown, mesmo depois de um clique numa opção. Por isso as
-// setas para cima e para baixo só escolhem para quem veio pelo Tab. O espaço abre a lista.
+// setas só escolhem para quem veio pelo Tab: as quatro numa aposta, e as verticais na lista.
+function aSetaEscolhe({ key, target }) {
+  if (!focoPeloTab) return false;
+  if (target.matches(".atual input")) return key.startsWith("Arrow");
+  return target.matches("#explore:has(.atual) select") && ["ArrowUp", "ArrowDown"].includes(key);
+}
+
 addEventListener("keydown", (evento) => {
   const { key, target, shiftKey } = evento;
   if (evento.altKey || evento.ctrlKey || evento.metaKey) return;
   if (key === "Tab") focoPeloTab = true;
   if (key === " " && target.matches("button, summary, select, input:not(:checked)")) return;
-  const escolhendo = focoPeloTab && target.matches(".atual input, #explore:has(.atual) select");
-  if (escolhendo && ["ArrowUp", "ArrowDown"].includes(key)) return;
+  if (aSetaEscolhe(evento)) return;
   if (key === "Escape") abrirAsDobras(false);
   if (/^[1-9]$/.test(key)) apostar(key);
   const sentido = SENTIDOS.get(key);
   if (!sentido) return;
   evento.preventDefault();
   if (!["ArrowLeft", "ArrowRight"].includes(key) && rolarADobra(sentido)) return;
-  (shiftKey ? darUmPasso : andar)(sentido);
   soltarOFoco();
+  (shiftKey ? darUmPasso : andar)(sentido);
 });
 addEventListener("pointerdown", () => (focoPeloTab = false));
 addEventListener("change", ({ target }) => {
