@@ -44,7 +44,7 @@ def main() -> int:
     """Faz o que a linha de comando pede e devolve o status de saída."""
     configurar_terminal()
     opcoes = ler_opcoes()
-    pasta = pasta_da_saga(opcoes.dados)
+    pasta = pasta_da_saga(opcoes.dados, esperar=not opcoes.estado)
     if opcoes.estado:
         apoio.mostrar_estado(pasta)
     elif opcoes.limpar:

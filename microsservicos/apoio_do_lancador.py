@@ -27,7 +27,7 @@ ESQUEMAS = {nome: import_module(f"servico_{nome}").TABELAS + RESPOSTAS for nome 
 
 def mostrar_estado(pasta: Pasta) -> None:
     """Escreve o JSON de --estado. Numa sala, ele só tem os bancos que estão nesta pasta."""
-    with pasta.ler({"loja": TABELA_DO_NOME}):  # recusa a pasta que falta e um loja.db danificado
+    with pasta.ler({"loja": TABELA_DO_NOME}):  # recusa a pasta que falta e um loja.db ilegível
         sala.recusar_outra_loja(pasta, nome_gravado(pasta))
     esquemas = sala.so_os_bancos_daqui(pasta, ESQUEMAS) if sala.numa_sala(pasta) else ESQUEMAS
     with pasta.ler(esquemas) as bancos:

@@ -97,15 +97,17 @@ class Pasta:
         na_memoria.executescript(sql)
         return na_memoria
 
-    def ler_valor(self, nome_do_arquivo: str, consulta: str) -> Any:
+    def ler_valor(self, nome_do_arquivo: str, consulta: str, esperar: bool = True) -> Any:
         """Devolve o primeiro valor que a consulta acha num banco, ou None. Não cria nada.
 
         Também devolve None se falta a pasta, o arquivo ou a tabela, ou se o banco está danificado.
+        esperar: por um programa que quer o arquivo só para ele, em vez de devolver None.
         """
         arquivo = self.caminho / nome_do_arquivo
         if os.path.exists(arquivo):
             with suppress(sqlite3.DatabaseError), closing(Banco(arquivo)) as banco:
-                banco.insistir("PRAGMA user_version")  # senão, um banco ocupado pareceria vazio
+                if esperar:
+                    banco.insistir("PRAGMA user_version")
                 linha = banco.execute(consulta).fetchone()
                 return linha[0] if linha else None
         return None

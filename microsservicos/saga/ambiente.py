@@ -27,10 +27,13 @@ CREATE TABLE IF NOT EXISTS loja (  -- tem uma linha só
 """
 
 
-def pasta_da_saga(dados: Path | None) -> Pasta:
-    """Devolve a pasta dos bancos, sem criá-la. dados: o valor de --dados, se houver."""
+def pasta_da_saga(dados: Path | None, esperar: bool = True) -> Pasta:
+    """Devolve a pasta dos bancos, sem criá-la. dados: o valor de --dados, se houver.
+
+    esperar: se outro programa quer loja.db só para ele, espera em vez de seguir sem ler o arquivo.
+    """
     pasta = Pasta(dados or sala.dados_da_sala(), "microsservicos", "orquestracao.py")
-    if sala.numa_sala(pasta):
+    if sala.numa_sala(pasta, esperar):
         pasta.como_recomecar = sala.COMO_RECOMECAR
     return pasta
 

@@ -15,12 +15,12 @@ from comum.terminal import sair_com_erro, variavel
 COMO_RECOMECAR = "Para recomeçar do zero numa sala, ponha um nome novo em LOJA e não use --dados"
 
 
-def numa_sala(pasta: Pasta) -> bool:
+def numa_sala(pasta: Pasta, esperar: bool = True) -> bool:
     """Diz se LOJA está definida ou deu o nome a esta pasta, que não precisa existir.
 
-    Quem grava a coluna `de_sala` é `nome_da_loja`, em ambiente.py.
+    Quem grava `de_sala` é `nome_da_loja`, em ambiente.py. esperar: como em `Pasta.ler_valor`.
     """
-    return bool(nome_escolhido() or pasta.ler_valor("loja.db", "SELECT de_sala FROM loja"))
+    return bool(nome_escolhido() or pasta.ler_valor("loja.db", "SELECT de_sala FROM loja", esperar))
 
 
 def nome_escolhido() -> str:

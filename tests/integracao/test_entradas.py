@@ -236,6 +236,13 @@ def test_limpar_apaga_um_nome_que_nao_consegue_ler(maquina, mexer):
     assert not (maquina.dados / "microsservicos/loja.db").exists()
 
 
+def test_quem_so_mostra_nao_espera_por_quem_tomou_o_arquivo_do_nome(maquina):
+    maquina.rodar(ENVIAR)
+    with closing(sqlite3.connect(maquina.dados / "microsservicos/loja.db")) as outro_programa:
+        outro_programa.executescript("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE")
+        assert "outro programa está usando" in maquina.recusa(f"{LANCADOR} --estado")
+
+
 def test_sem_a_tabela_do_nome_uma_linha_avisa_e_o_programa_segue(maquina):
     maquina.rodar(ENVIAR)
     trocar_a_tabela_do_nome(maquina)

@@ -4,8 +4,10 @@ import json
 import os
 import re
 import shutil
+import sqlite3
 import subprocess
 import sys
+from contextlib import closing
 
 import pytest
 
@@ -220,6 +222,15 @@ def test_limpar_nao_apaga_nada_e_pede_um_nome_novo(maquina, loja, com_loja):
     maquina.ambiente["LOJA"] = loja if com_loja else ""
     assert "nome novo em LOJA e não use --dados" in maquina.recusa(f"{LANCADOR} --limpar")
     assert maquina.fins() == {"p-1": "pendente"}
+
+
+def test_um_arquivo_do_nome_ocupado_nao_faz_limpar_esquecer_a_sala(maquina, loja):
+    maquina.rodar(ENVIAR)
+    maquina.ambiente["LOJA"] = ""
+    with closing(sqlite3.connect(maquina.dados / "microsservicos/loja.db")) as outro_programa:
+        outro_programa.executescript("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE")
+        limpar = maquina.iniciar(f"{LANCADOR} --limpar", ate="esperando .*loja.db")
+    assert "nada foi apagado" in maquina.terminar(limpar, status=2)
 
 
 @com_e_sem_a_variavel
