@@ -75,8 +75,10 @@ class Lancador:
         dizer("Não participo da saga: só digito por você o comando de cada terminal.")
 
         # 1. Mandar um pedido. Ele espera no banco de Pedidos até esse serviço publicá-lo.
-        if not self.opcoes.sem_pedido and (status := self.enviar_primeiro_pedido()):
-            return status
+        if not self.opcoes.sem_pedido:
+            status = self.enviar_primeiro_pedido()
+            if status != 0:
+                return status
 
         try:
             self.ouvir_o_teclado()

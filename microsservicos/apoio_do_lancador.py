@@ -1,6 +1,6 @@
 """O que orquestracao.py faz com os bancos, e o que ele confere antes de iniciar os programas.
 
-Nenhum pedido passa por aqui, então você pode pular este arquivo.
+Nada aqui participa da saga, então você pode pular este arquivo.
 """
 
 import os
@@ -69,7 +69,7 @@ class Relatorio:
 
     def __init__(self, pasta: Pasta):
         self.pasta = pasta
-        self.loja = nome_da_loja(pasta)
+        self.loja = nome_da_loja(pasta)  # cria a pasta, se ela é nova
         with pasta.ler(ESQUEMAS, esperar=True) as bancos:
             self.pendentes_no_comeco = pendentes(bancos)
             ultimo = bancos["pedidos"].execute("SELECT ifnull(max(rowid), 0) FROM pedidos")

@@ -49,7 +49,7 @@ def achar_ou_ligar() -> Popen[bytes] | None:
         except SemConexao as erro:
             primeira_vez = not espera.motivos_ditos
             if primeira_vez and isinstance(erro, NinguemAtendeu) and not desta_maquina(maquina):
-                dizer(f"rabbitmq: não ligo um, porque {maquina} não é um IPv4 desta máquina")
+                dizer(f"rabbitmq: não posso ligar um, pois {maquina} não é IPv4 desta máquina")
             if not nosso_no and livre(maquina, porta):
                 nosso_no = ligar_no(enderecos[0])
             elif nosso_no and nosso_no.poll() is not None:

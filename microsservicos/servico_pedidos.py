@@ -70,7 +70,7 @@ def gravar_pedidos(servico: Servico, novos: list[PedidoNovo], sufixo: str = "") 
     Quem leva o evento do banco para a fila é `Servico.abrir_sagas`, em saga/servico.py.
 
     Devolve os ids que gravou. Um id que já existe não muda nada. sufixo: o fim dos ids que a loja
-    escolhe, que só é usado quando ela roda em vários computadores.
+    escolhe. Você pode ignorá-lo, porque ele só é usado numa loja de vários computadores.
     """
     with transacao(servico.banco):
         por_id = dar_ids(servico.banco, novos, sufixo)

@@ -37,7 +37,10 @@ def o_que_trava(pedido: Pedido) -> list[str]:
 
 
 def prometer(banco: Banco, pedido: Pedido) -> None:
-    """Grava o pedido como pendente. Nunca recusa, porque aí não haveria um pedido a cancelar."""
+    """Grava o pedido como pendente.
+
+    Nunca recusa. Se recusasse, o pedido nem seria gravado, e não haveria o que cancelar.
+    """
     banco.execute(
         "INSERT INTO pedidos VALUES (:id, :cliente, :total, 'pendente', NULL, :itens)",
         {**pedido, "itens": json.dumps(pedido["itens"])},

@@ -72,7 +72,8 @@ def porta_livre() -> int:
 def ligar_no(endereco: URLParameters) -> subprocess.Popen[bytes]:
     """Liga um nó com o usuário e a senha do endereço e devolve o processo, sem esperar por ele.
 
-    Encerra o programa no Windows, sem o RabbitMQ instalado ou se o usuário ou a senha não é ASCII.
+    Encerra o programa se estamos no Windows, se o RabbitMQ não está instalado ou se o usuário ou a
+    senha tem um caractere que não é ASCII.
     """
     servidor = servidor_instalado()
     if not servidor:

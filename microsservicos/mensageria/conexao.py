@@ -40,7 +40,7 @@ class SemConexao(AMQPError):
 
 
 class NinguemAtendeu(SemConexao):
-    """Não achamos um RabbitMQ em nenhum dos endereços. Um que recusa a senha atendeu."""
+    """Ninguém atendeu em nenhum dos endereços. Uma senha recusada não entra neste caso."""
 
 
 def ler_enderecos() -> list[URLParameters]:

@@ -159,4 +159,4 @@ def test_quem_nao_teria_como_ligar_outro_nao_promete_isso(vizinha, ambiente):
 def test_se_o_rabbitmq_de_outra_maquina_recusa_a_senha_a_tela_nao_culpa_o_ip(vizinha):
     vizinha.rodar_antes(EM_OUTRA_MAQUINA)
     vizinha.ambiente["RABBITMQ_URL"] = vizinha.ambiente["RABBITMQ_URL"].replace("segredo", "outra")
-    assert "não ligo um" not in vizinha.iniciar(RABBITMQ, ate="recusou").tela
+    assert "não posso ligar um" not in vizinha.iniciar(RABBITMQ, ate="recusou").tela

@@ -304,7 +304,7 @@ def test_com_o_ip_de_outra_maquina_rabbitmq_py_diz_uma_vez_por_que_so_espera(maq
     maquina.rodar_antes(REDE_QUE_RECUSA.format(codigo=codigo))
     rabbitmq = maquina.iniciar(RABBITMQ)
     rabbitmq.esperar_linha("uma tentativa", vezes=3)
-    assert len(rabbitmq.linhas_com("não ligo um, porque 203.0.113.7 .* desta máquina")) == 1
+    assert len(rabbitmq.linhas_com("não posso ligar um, pois 203.0.113.7 .* desta máquina")) == 1
 
 
 def test_um_python_antigo_e_recusado(maquina):
