@@ -125,7 +125,9 @@ class Lancador:
 
     def acabou(self) -> bool:
         """Diz se é hora de encerrar. Com --ate-concluir, basta não haver pedidos pendentes."""
-        return self.parar or (self.opcoes.ate_concluir and not apoio.ha_pendentes(self.pasta))
+        if self.opcoes.ate_concluir and not apoio.ha_pendentes(self.pasta):
+            self.parar = True  # um pedido que chegar depois não muda mais a resposta
+        return self.parar
 
     def encerrar(self) -> int:
         """Mata todos, o RabbitMQ por último, e dá o veredito. Devolve o status de saída."""
