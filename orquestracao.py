@@ -259,12 +259,12 @@ def ler_opcoes() -> Namespace:
     )
     ajuda = "termina, com o veredito, quando nenhum pedido está pendente"
     parser.add_argument("--ate-concluir", action="store_true", help=ajuda)
-    de_rodar = [*parser.de_pedido, "--passo", "--falha", "--ate-concluir"]
+    de_rodar = [*parser.opcoes_de_pedido, "--passo", "--falha", "--ate-concluir"]
     return parser.ler(
         incompativeis={
             "--estado": de_rodar,
             "--limpar": de_rodar,
-            "--sem-pedido": parser.de_pedido,
+            "--sem-pedido": parser.opcoes_de_pedido,
             "--ate-concluir": ["--falha"],  # quem caiu só volta se você digitar o nome dele
         }
     )

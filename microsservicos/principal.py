@@ -97,4 +97,4 @@ def ler_opcoes_de_pedidos(descricao: str) -> Namespace:
     parser.aceitar_pedidos()
     parser.aceitar_passo()
     parser.aceitar_modos({"--sem-pedido": "só ouve", "--so-enviar": "só grava o pedido e termina"})
-    return parser.ler(incompativeis={"--sem-pedido": parser.de_pedido, "--so-enviar": ["--passo"]})
+    return parser.ler({"--sem-pedido": parser.opcoes_de_pedido, "--so-enviar": ["--passo"]})

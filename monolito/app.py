@@ -227,7 +227,7 @@ def ler_opcoes() -> Namespace:
             "--sem-recuperar": "conduz os pedidos sem recuperar antes",
         }
     )
-    de_pedido = [*parser.de_pedido, "--simultaneos"]
+    de_pedido = [*parser.opcoes_de_pedido, "--simultaneos"]
     de_conduzir = [*de_pedido, "--passo", "--falha", "--cair-em", "--latencia"]
     sozinhas = dict.fromkeys(["--estado", "--limpar", "--em-duvida"], de_conduzir)
     return parser.ler(incompativeis={**sozinhas, "--recuperar": de_pedido})

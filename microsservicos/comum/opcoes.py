@@ -6,7 +6,7 @@ import sys
 from argparse import ArgumentParser, ArgumentTypeError, Namespace
 from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from comum.pasta import a_partir_da_raiz
 from comum.pedido import CENARIOS, PedidoNovo, conferir_pedido_novo, novo_pedido
@@ -28,7 +28,7 @@ class LinhaDeComando(ArgumentParser):
     def __init__(self, descricao: str):
         super().__init__(description=descricao.partition("\n\n")[0], allow_abbrev=False)
         self.add_argument("--dados", metavar="DIR", type=Path, help="a pasta dos bancos da loja")
-        self.de_pedido: list[str] = []  # as opções que descrevem um pedido, como "--cep"
+        self.opcoes_de_pedido: list[str] = []  # as que descrevem um pedido, como "--cep"
 
     def aceitar_modos(self, modos: dict[str, str]) -> None:
         """Acrescenta opções das quais só cabe uma. modos: {opção: a ajuda dela}."""
@@ -37,9 +37,13 @@ class LinhaDeComando(ArgumentParser):
             grupo.add_argument(opcao, action="store_true", help=ajuda)
 
     def aceitar_pedidos(self) -> None:
-        """Acrescenta as opções que `ler_pedidos` entende e põe os nomes delas em `de_pedido`."""
-        anteriores = self._padroes()
-        opcao = self.add_argument_group("pedidos").add_argument
+        """Acrescenta as opções que `ler_pedidos` entende e as anota em `opcoes_de_pedido`."""
+        grupo = self.add_argument_group("pedidos")
+
+        def opcao(nome: str, **como: Any) -> None:
+            grupo.add_argument(nome, **como)
+            self.opcoes_de_pedido.append(nome)
+
         opcao("--cenario", choices=list(CENARIOS), help="o padrão é sucesso")
         opcao("--cliente", help="para um pedido seu; o que faltar vem do cenário")
         opcao("--produto")
@@ -48,7 +52,6 @@ class LinhaDeComando(ArgumentParser):
         opcao("--pedidos", metavar="N", type=inteiro(1), help="N vezes o mesmo pedido")
         opcao("--arquivo", metavar="F", help="um pedido JSON em cada linha; - é a entrada padrão")
         opcao("--id", help="o id do pedido; se forem vários, ID-1, ID-2...")
-        self.de_pedido = [nome for nome in self._padroes() if nome not in anteriores]
 
     def aceitar_passo(self) -> None:
         """Acrescenta --passo."""
@@ -70,33 +73,29 @@ class LinhaDeComando(ArgumentParser):
     def ler(self, incompativeis: dict[str, list[str]]) -> Namespace:
         """Devolve as opções. incompativeis: {opção: as que não teriam efeito junto com ela}.
 
-        O resultado tem também `do_pedido`, que é {opção de pedido que foi digitada: o valor dela}.
+        O resultado tem também `a_repassar`, que é {opção de pedido que foi digitada: o valor dela}.
         """
         opcoes = self.parse_args()
-        valores, padroes = _por_nome(opcoes), self._padroes()
-        digitadas = [nome for nome in valores if valores[nome] != padroes[nome]]
-        do_cenario = [nome for nome in self.de_pedido if nome not in ("--arquivo", "--id")]
+        digitadas = {
+            "--" + nome.replace("_", "-"): valor
+            for nome, valor in vars(opcoes).items()
+            if valor != self.get_default(nome)
+        }
+        do_cenario = [nome for nome in self.opcoes_de_pedido if nome not in ("--arquivo", "--id")]
         for opcao, outras in {"--arquivo": do_cenario, **incompativeis}.items():
             for outra in outras:
                 if opcao in digitadas and outra in digitadas:
                     self.error(f"{opcao} não combina com {outra}")
-        opcoes.do_pedido = {nome: valores[nome] for nome in digitadas if nome in self.de_pedido}
+        opcoes.a_repassar = {
+            nome: valor for nome, valor in digitadas.items() if nome in self.opcoes_de_pedido
+        }
         return opcoes
-
-    def _padroes(self) -> dict[str, object]:
-        """Cada opção já acrescentada, com o valor que ela tem quando ninguém a digita."""
-        return _por_nome(self.parse_args([]))
-
-
-def _por_nome(opcoes: Namespace) -> dict[str, object]:
-    """Devolve {o nome de uma opção, como "--sem-pedido": o valor dela}."""
-    return {"--" + nome.replace("_", "-"): valor for nome, valor in vars(opcoes).items()}
 
 
 def palavras_do_pedido(opcoes: Namespace) -> list[str]:
     """Devolve as opções de pedido como se digitam na pasta do projeto, como ["--pedidos", "3"]."""
     palavras = []
-    for opcao, valor in opcoes.do_pedido.items():
+    for opcao, valor in opcoes.a_repassar.items():
         if opcao == "--arquivo" and valor != "-":
             valor = a_partir_da_raiz(valor)
         if valor is True:  # uma opção que não leva valor
