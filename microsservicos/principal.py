@@ -1,21 +1,24 @@
-"""Como um serviço começa. Pedidos usa `main_de_pedidos`, e os outros usam `main`.
+"""Como um serviço começa: lê as opções, abre o banco e fica publicando e ouvindo eventos.
 
-As duas funções terminam em `servir`, que repete `Servico.dar_uma_volta` até o programa morrer. O
-pacote mensageria/ só é importado dentro delas, para --so-enviar rodar sem o pika.
+Estoque, Pagamentos e Envio chamam `main`. Pedidos dá os mesmos três passos no fim do arquivo dele,
+porque antes do último ele grava os pedidos novos. O pacote mensageria/ só é importado dentro das
+funções, para --so-enviar rodar sem o pika.
 """
 
 from argparse import Namespace
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
+from pathlib import Path
 from typing import NoReturn
 
+from comum.banco import Banco
 from comum.opcoes import MOMENTOS, LinhaDeComando, ler_pedidos
 from comum.pedido import PedidoNovo
 from comum.terminal import POUCOS, configurar_terminal, dizer
 from saga.ambiente import (
     DO_LANCADOR,
-    abrir_servico,
+    abrir_o_banco,
     conferir_o_banco_de_pedidos,
-    nome_da_loja,
+    nome_gravado,
     ouvir_entrada,
     pasta_da_saga,
 )
@@ -25,50 +28,34 @@ from saga.servico import Servico, Tratador
 
 
 def main(nome: str, tabelas: str, ouve: Mapping[str, Tratador], descricao: str) -> NoReturn:
-    """Lê a linha de comando, abre o banco e ouve a fila. descricao: o texto do --help."""
+    """Roda um serviço até o programa morrer. descricao: o texto do --help."""
+    opcoes = ler_opcoes(descricao)
+    banco = abrir_o_banco(nome, tabelas, ouve, pasta_da_saga(opcoes.dados))
+    publicar_e_ouvir(Servico(nome, ouve, banco), opcoes)
+
+
+def abrir_o_banco_de_pedidos(
+    tabelas: str, ouve: Mapping[str, Tratador], dados: Path | None
+) -> tuple[Banco, str]:
+    """Devolve o banco e o sufixo dos ids, que é "" se a loja roda num computador só.
+
+    dados: o valor de --dados, se houver.
+    """
+    pasta = pasta_da_saga(dados)
+    conferir_o_banco_de_pedidos(pasta)
+    return abrir_o_banco("pedidos", tabelas, ouve, pasta), sufixo_dos_ids(pasta)
+
+
+def publicar_e_ouvir(servico: Servico, opcoes: Namespace) -> NoReturn:
+    """Entrega o serviço a `servir`, que repete `servico.dar_uma_volta` até o programa morrer."""
     from mensageria.conexao import ler_enderecos
     from mensageria.consumidor import servir
 
-    configurar_terminal()
-    opcoes = ler_opcoes(descricao)
-    enderecos = ler_enderecos()
-    enter = ouvir_entrada(opcoes.passo)
-
     pasta = pasta_da_saga(opcoes.dados)
-    loja = nome_da_loja(pasta)
-    servico = abrir_servico(nome, tabelas, ouve, pasta)
-
-    comando = pasta.comando(f"microsservicos/servico_{nome}.py")
+    comando = pasta.comando(f"microsservicos/servico_{servico.nome}.py")
     como_voltar = "" if DO_LANCADOR else f"Para voltar: {comando}"  # o lançador diz o que digitar
-    servir(servico, loja, enderecos, Interferencia(enter, opcoes.falha, como_voltar))
-
-
-def main_de_pedidos(
-    tabelas: str,
-    ouve: Mapping[str, Tratador],
-    gravar_pedidos: Callable[[Servico, list[PedidoNovo], str], list[str]],
-    descricao: str,
-) -> None:
-    """Como `main`, mas antes grava os pedidos da linha de comando. Com --so-enviar, só os grava."""
-    configurar_terminal()
-    opcoes = ler_opcoes_de_pedidos(descricao)
-    novos = [] if opcoes.sem_pedido else ler_pedidos(opcoes)
-    if not opcoes.so_enviar:  # sem o pika, ou com um endereço malformado, nada deve ser gravado
-        from mensageria.conexao import ler_enderecos
-        from mensageria.consumidor import servir
-
-        enderecos = ler_enderecos()
-    enter = ouvir_entrada(opcoes.passo)
-
-    pasta = pasta_da_saga(opcoes.dados)
-    conferir_o_banco_de_pedidos(pasta)
-    loja = nome_da_loja(pasta)
-    servico = abrir_servico("pedidos", tabelas, ouve, pasta)
-
-    ids = gravar_pedidos(servico, novos, sufixo_dos_ids(pasta))
-    dizer_o_que_gravou(ids, opcoes.so_enviar)
-    if not opcoes.so_enviar:
-        servir(servico, loja, enderecos, Interferencia(enter))
+    interferencia = Interferencia(opcoes.passo, opcoes.falha, como_voltar)
+    servir(servico, nome_gravado(pasta), ler_enderecos(), interferencia)
 
 
 # --- a tela e as opções ---
@@ -83,18 +70,36 @@ def dizer_o_que_gravou(ids: list[str], so_enviar: bool) -> None:
 
 
 def ler_opcoes(descricao: str) -> Namespace:
-    """Devolve as opções de um serviço que só ouve. Encerra o programa se uma está errada."""
+    """Prepara o terminal e devolve as opções. Encerra o programa se uma está errada."""
+    configurar_terminal()
     parser = LinhaDeComando(descricao)
     parser.aceitar_passo()
     ajuda = "morre de verdade no primeiro evento a que ainda não respondeu"
     parser.add_argument("--falha", choices=MOMENTOS, help=ajuda)
-    return parser.parse_args()
+    opcoes = parser.parse_args()
+    conferir_o_pika_e_o_endereco()
+    ouvir_entrada(opcoes.passo)
+    return opcoes
 
 
-def ler_opcoes_de_pedidos(descricao: str) -> Namespace:
-    """Devolve as opções de Pedidos. Encerra o programa se uma está errada."""
+def ler_opcoes_de_pedidos(descricao: str) -> tuple[Namespace, list[PedidoNovo]]:
+    """Como `ler_opcoes`, mas devolve também os pedidos que as opções descrevem."""
+    configurar_terminal()
     parser = LinhaDeComando(descricao)
     parser.aceitar_pedidos()
     parser.aceitar_passo()
     parser.aceitar_modos({"--sem-pedido": "só ouve", "--so-enviar": "só grava o pedido e termina"})
-    return parser.ler({"--sem-pedido": parser.opcoes_de_pedido, "--so-enviar": ["--passo"]})
+    parser.set_defaults(falha=None)  # Pedidos não tem --falha
+    opcoes = parser.ler({"--sem-pedido": parser.opcoes_de_pedido, "--so-enviar": ["--passo"]})
+    novos = [] if opcoes.sem_pedido else ler_pedidos(opcoes)
+    if not opcoes.so_enviar:
+        conferir_o_pika_e_o_endereco()
+    ouvir_entrada(opcoes.passo)
+    return opcoes, novos
+
+
+def conferir_o_pika_e_o_endereco() -> None:
+    """Se falta o pika ou RABBITMQ_URL está malformada, encerra o programa antes de gravar algo."""
+    from mensageria.conexao import ler_enderecos
+
+    ler_enderecos()

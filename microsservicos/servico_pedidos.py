@@ -9,11 +9,10 @@ Envia um pedido e continua ouvindo. Leia lado a lado com monolito/pedidos.py.
 
 import json
 
-from comum.banco import Banco, transacao
-from comum.pedido import Pedido, PedidoNovo, dar_ids
+from comum.banco import Banco
+from comum.pedido import Pedido, PedidoNovo
+from saga.caixa_de_saida import ServicoDePedidos
 from saga.coreografia import Evento, novo_evento
-from saga.servico import Servico
-from saga.validacao import conferir_criado
 
 TABELAS = """
 CREATE TABLE IF NOT EXISTS pedidos (
@@ -64,24 +63,14 @@ OUVE = {
 }
 
 
-def gravar_pedidos(servico: Servico, novos: list[PedidoNovo], sufixo: str = "") -> list[str]:
-    """Grava cada pedido junto com o seu pedido.criado. Todo pedido entra na loja por aqui.
-
-    Quem leva o evento do banco para a fila é `Servico.abrir_sagas`, em saga/servico.py.
-
-    Devolve os ids que gravou. Um id que já existe não muda nada. sufixo: o fim dos ids que a loja
-    escolhe. Você pode ignorá-lo, porque ele só é usado numa loja de vários computadores.
-    """
-    with transacao(servico.banco):
-        por_id = dar_ids(servico.banco, novos, sufixo)
-        for id, pedido_novo in por_id.items():
-            criado = criar(servico.banco, id, pedido_novo)
-            conferir_criado(id, criado)
-            servico.anotar(id, criado)
-    return list(por_id)
-
-
 if __name__ == "__main__":
-    from principal import main_de_pedidos
+    import principal
 
-    main_de_pedidos(TABELAS, OUVE, gravar_pedidos, __doc__)
+    opcoes, novos = principal.ler_opcoes_de_pedidos(__doc__)
+    banco, sufixo = principal.abrir_o_banco_de_pedidos(TABELAS, OUVE, opcoes.dados)
+    servico = ServicoDePedidos(OUVE, banco, criar)
+
+    ids = servico.gravar(novos, sufixo)  # chama `criar` para cada pedido
+    principal.dizer_o_que_gravou(ids, opcoes.so_enviar)
+    if not opcoes.so_enviar:
+        principal.publicar_e_ouvir(servico, opcoes)  # o pedido.criado só é publicado aqui

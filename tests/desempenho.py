@@ -22,11 +22,12 @@ from comum.pasta import RAIZ
 from comum.pedido import CENARIOS, PedidoNovo, novo_pedido
 from comum.terminal import configurar_terminal, dizer, sair_com_erro, variavel
 from mensageria.conexao import URL_PADRAO, ler_enderecos
+from principal import abrir_o_banco_de_pedidos
 from programas import LANCADOR, MONOLITO, PRAZO, RABBITMQ, Maquina, Programa, em_linhas, esperar
 from rede_lenta import ligar_rede_lenta
-from saga.ambiente import abrir_servico, pasta_da_saga
+from saga.caixa_de_saida import ServicoDePedidos
 from saga.coreografia import SERVICOS
-from servico_pedidos import OUVE, TABELAS, gravar_pedidos
+from servico_pedidos import OUVE, TABELAS, criar
 
 CLIENTES = 40
 LATENCIA = 10  # milissegundos
@@ -130,10 +131,10 @@ def medir_saga(maquina: Maquina, pedidos: list[PedidoNovo], url: str) -> float:
     maquina.ambiente["RABBITMQ_URL"] = url
     lancador = maquina.iniciar(f"{LANCADOR} --sem-pedido")
     lancador.esperar_linha("ouvindo a fila", vezes=len(SERVICOS))
-    porta = abrir_servico("pedidos", TABELAS, OUVE, pasta_da_saga(maquina.dados))
-    with closing(porta.banco):
+    banco, _ = abrir_o_banco_de_pedidos(TABELAS, OUVE, maquina.dados)
+    with closing(banco):
         inicio = time.perf_counter()
-        gravar_pedidos(porta, pedidos)
+        ServicoDePedidos(OUVE, banco, criar).gravar(pedidos)
         fim = hora_do_fim(maquina, lancador, "microsservicos", len(pedidos))
     lancador.digitar("veredito")
     conferir(maquina, lancador, "microsservicos", len(pedidos))

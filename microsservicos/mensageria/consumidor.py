@@ -28,13 +28,15 @@ def servir(
             conexao, onde = conectar(enderecos)
             with conexao:
                 conexao.add_on_connection_blocked_callback(lambda *_: espera.avisar(SEM_MEMORIA))
+                fila: Fila | FilaComFalhas
                 fila = Fila(conexao, nome_da_loja, servico.nome, id_do_banco)
                 dizer(f"{servico.nome}: ouvindo a fila {fila.nome}, em {onde}")
                 espera.terminar()
-                com_falhas = FilaComFalhas(fila, servico, interferencia)
-                servico.recuperar(com_falhas)
+                if interferencia.passo or interferencia.momento_da_falha:
+                    fila = FilaComFalhas(fila, fila.diagrama, servico, interferencia)
+                servico.recuperar()
                 while True:
-                    servico.dar_uma_volta(com_falhas)
+                    servico.dar_uma_volta(fila)
         except AMQPError as erro:  # o que estava sem ack volta para a fila
             espera.avisar(explicar(erro))
         time.sleep(0.5)

@@ -19,6 +19,7 @@ from mensageria.recibos import Recibos
 from mensageria.registro import registrar_o_banco
 from mensageria.topologia import declarar
 from saga.coreografia import EVENTOS, Evento
+from saga.diagrama import Diagrama
 from saga.validacao import conferir_corpo
 
 LOTE = 500  # quantos eventos, no máximo, um serviço trata de uma vez
@@ -36,6 +37,7 @@ class Fila:
         self.exchange = nome_da_loja
         self.servico = servico
         self.nome = f"{nome_da_loja}.{servico}"
+        self.diagrama = Diagrama()
         self.entregues: deque[Evento] = deque()
         self.chegou_algum = threading.Event()
         self.hora_de_conferir = 0.0  # quando `esperar` pode conferir a conexão outra vez
@@ -48,6 +50,7 @@ class Fila:
 
     def publicar(self, eventos: list[Evento]) -> None:
         """Publica todos os eventos e só depois espera o RabbitMQ guardar cada um."""
+        self.diagrama.desenhar(eventos)  # antes, para a seta aparecer antes do que ela causa
         for evento in eventos:
             rota = EVENTOS[evento.tipo]
             propriedades = BasicProperties(
@@ -67,9 +70,8 @@ class Fila:
             )
         self.recibos.esperar(len(eventos), self._conferir_conexao)
 
-    def esperar(self) -> bool:
-        """Espera um pouco por um evento e diz se há algum para receber."""
-        segundos = 0.02 if self.servico == "pedidos" else 0.2  # Pedidos também vigia o seu banco
+    def esperar(self, segundos: float) -> bool:
+        """Espera um evento, no máximo por este tempo, e diz se há algum para receber."""
         self.chegou_algum.clear()
         chegou = self.entregues or self.chegou_algum.wait(timeout=segundos)
         if not chegou and time.monotonic() >= self.hora_de_conferir:

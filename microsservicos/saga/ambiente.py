@@ -11,14 +11,16 @@ from collections.abc import Mapping
 from contextlib import closing
 from pathlib import Path
 
+from comum.banco import Banco
 from comum.pasta import Pasta
 from comum.terminal import ler_linhas, sair_com_erro, variavel
 from saga import sala
 from saga.coreografia import SERVICOS
-from saga.servico import RESPOSTAS, Servico, Tratador
+from saga.servico import RESPOSTAS, Tratador
 from saga.validacao import conferir_servico
 
 DO_LANCADOR = bool(variavel("DO_LANCADOR"))  # se foi orquestracao.py que iniciou este programa
+ENTER = threading.Event()  # depois de `ouvir_entrada`, é marcado a cada Enter
 # É um banco, porque vários serviços podem criá-lo ao mesmo tempo. `rm *.db*` o apaga com os outros.
 ARQUIVO_DO_NOME = "loja.db"
 TABELA_DO_NOME = """
@@ -71,21 +73,20 @@ def conferir_o_banco_de_pedidos(pasta: Pasta) -> None:
         sair_com_erro(f"pedidos.db sumiu, e a loja já teve pedidos. {pasta.como_recomecar}")
 
 
-def abrir_servico(nome: str, tabelas: str, ouve: Mapping[str, Tratador], pasta: Pasta) -> Servico:
-    """Devolve o serviço, com o banco dele. Encerra o programa se `ouve` discorda de EVENTOS."""
+def abrir_o_banco(nome: str, tabelas: str, ouve: Mapping[str, Tratador], pasta: Pasta) -> Banco:
+    """Devolve o banco de um serviço. Encerra o programa se `ouve` discorda de EVENTOS."""
+    nome_da_loja(pasta)  # uma pasta nova ganha o nome antes do primeiro banco
     try:
         conferir_servico(nome, ouve)
     except ValueError as erro:
         sair_com_erro(f"{Path(sys.argv[0]).name}, que inicia o serviço {nome!r}: {erro}")
-    return Servico(nome, ouve, pasta.abrir(f"{nome}.db", tabelas + RESPOSTAS))
+    return pasta.abrir(f"{nome}.db", tabelas + RESPOSTAS)
 
 
-def ouvir_entrada(passo: bool = False) -> threading.Event | None:
-    """Com --passo, devolve um Event que cada Enter marca. Se a entrada acaba, o programa acaba.
+def ouvir_entrada(passo: bool = False) -> None:
+    """Daqui em diante, cada Enter marca ENTER. Se a entrada acaba, o programa acaba.
 
     Só lê a entrada com --passo ou sob o lançador. Ali, ela é um pipe, que acaba quando ele morre.
     """
-    enter = threading.Event()
     if passo or DO_LANCADOR:
-        ler_linhas(ao_ler=lambda linha: enter.set(), ao_acabar=lambda: os._exit(0))
-    return enter if passo else None
+        ler_linhas(ao_ler=lambda linha: ENTER.set(), ao_acabar=lambda: os._exit(0))

@@ -1,4 +1,4 @@
-"""O caminho entre um serviço e a fila dele, onde agem --falha e --passo.
+"""O que --falha e --passo põem entre um serviço e a fila dele. Sem essas opções, nada aqui roda.
 
 Um serviço recebe, grava, publica e dá o ack. Os três momentos de --falha ficam entre esses quatro
 passos, e a morte é de verdade.
@@ -6,10 +6,10 @@ passos, e a morte é de verdade.
 Leia lado a lado com monolito/duas_fases/falhas.py.
 """
 
-import threading
 from typing import NamedTuple
 
 from comum.terminal import abreviar, dizer, morrer
+from saga.ambiente import ENTER
 from saga.coreografia import Evento
 from saga.diagrama import Diagrama
 from saga.servico import FilaDeEventos, Servico
@@ -18,24 +18,26 @@ from saga.servico import FilaDeEventos, Servico
 class Interferencia(NamedTuple):
     """O que --passo e --falha pedem a um serviço."""
 
-    enter: threading.Event | None  # com --passo, é marcado a cada Enter
-    momento_da_falha: str | None = None
-    como_voltar: str = ""  # o que a tela diz depois da queda
+    passo: bool
+    momento_da_falha: str | None
+    como_voltar: str  # o que a tela diz depois da queda
 
 
 class FilaComFalhas:
-    """Envolve a fila de verdade. É esta que `processar_lote` recebe."""
+    """Envolve a fila de verdade. diagrama: o mesmo em que ela desenha os eventos que publica."""
 
-    def __init__(self, fila: FilaDeEventos, servico: Servico, interferencia: Interferencia):
+    def __init__(
+        self, fila: FilaDeEventos, diagrama: Diagrama, servico: Servico, opcoes: Interferencia
+    ):
         self.fila = fila
+        self.diagrama = diagrama
         self.servico = servico
-        self.enter, self.momento_da_falha, self.como_voltar = interferencia
-        self.diagrama = Diagrama()
+        self.passo, self.momento_da_falha, self.como_voltar = opcoes
         self.alvo: Evento | None = None  # o evento com que --falha pega o serviço
 
-    def esperar(self) -> bool:
+    def esperar(self, segundos: float) -> bool:
         """Ninguém morre aqui."""
-        return self.fila.esperar()
+        return self.fila.esperar(segundos)
 
     def receber(self) -> list[Evento]:
         """Quem morre aqui ainda não fez nada."""
@@ -49,12 +51,12 @@ class FilaComFalhas:
     def publicar(self, eventos: list[Evento]) -> None:
         """Quem morre aqui já gravou, e ninguém sabe. Com --passo, sai um evento a cada Enter."""
         self._talvez_morrer("antes-de-responder")
-        if not self.enter:
-            self._desenhar_e_publicar(eventos)
+        if not self.passo:
+            self.fila.publicar(eventos)
             return
         for evento in eventos:
-            self._esperar_enter(evento, self.enter)
-            self._desenhar_e_publicar([evento])
+            self._esperar_enter(evento)
+            self.fila.publicar([evento])
 
     def ack(self, eventos: list[Evento]) -> None:
         """Quem morre aqui já respondeu, mas a fila vai entregar os eventos de novo."""
@@ -69,16 +71,11 @@ class FilaComFalhas:
             dizer(self.como_voltar)
         morrer()
 
-    def _esperar_enter(self, evento: Evento, enter: threading.Event) -> None:
+    def _esperar_enter(self, evento: Evento) -> None:
         if evento.causa_repetida:
             aviso = f"{evento.causa_repetida} veio de novo, e a resposta é a mesma"
         else:
             aviso = f"{evento.id} está gravado. Enter publica"
-        enter.clear()  # um Enter antigo não conta para este passo
+        ENTER.clear()  # um Enter antigo não conta para este passo
         dizer(abreviar(f"{self.servico.nome}: {aviso}"))
-        enter.wait()
-
-    def _desenhar_e_publicar(self, eventos: list[Evento]) -> None:
-        """Nesta ordem, cada seta aparece na tela antes do que ela causa nos outros serviços."""
-        self.diagrama.desenhar(eventos)
-        self.fila.publicar(eventos)
+        ENTER.wait()

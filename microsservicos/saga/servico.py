@@ -25,8 +25,8 @@ Tratador = Callable[[Banco, Pedido], Evento]  # a função que trata um evento (
 class FilaDeEventos(Protocol):
     """O que um serviço precisa de uma fila. A do RabbitMQ está em mensageria/fila.py."""
 
-    def esperar(self) -> bool:
-        """Espera um pouco por um evento e diz se há algum para receber."""
+    def esperar(self, segundos: float) -> bool:
+        """Espera um evento, no máximo por este tempo, e diz se há algum para receber."""
 
     def receber(self) -> list[Evento]:
         """Devolve os eventos que já chegaram, que são um lote."""
@@ -48,12 +48,13 @@ class Servico:
         self.nome = nome
         self.ouve = ouve
         self.banco = banco
-        self.ultimo_aberto = 0  # em Pedidos, o rowid do último pedido cuja saga foi aberta
 
     def dar_uma_volta(self, fila: FilaDeEventos) -> None:
-        """É o que o programa de um serviço repete, até morrer."""
-        self.abrir_sagas(fila)
-        if fila.esperar():
+        """É o que `servir`, em mensageria/consumidor.py, repete até o programa morrer.
+
+        Pedidos sobrescreve este método, em caixa_de_saida.py, para também abrir as sagas.
+        """
+        if fila.esperar(segundos=0.2):
             self.processar_lote(fila)
 
     def processar_lote(self, fila: FilaDeEventos) -> None:
@@ -86,29 +87,12 @@ class Servico:
         self.anotar(evento.id, resposta)
         return resposta
 
-    def recuperar(self, fila: FilaDeEventos) -> None:
+    def recuperar(self) -> None:
         """Roda a cada conexão com o RabbitMQ. É o par do `recuperar` do 2PC.
 
-        Quase não há o que fazer, porque a fila entrega de novo o que ficou sem ack. Mas o RabbitMQ
-        pode ter perdido tudo. Por isso Pedidos abre outra vez a saga de todo pedido pendente, e
-        quem já fez a sua parte só repete a resposta.
+        Não há nada a fazer, porque a fila entrega de novo o que ficou sem ack. Pedidos sobrescreve
+        este método, em caixa_de_saida.py, para o caso de o RabbitMQ ter perdido tudo.
         """
-        self.ultimo_aberto = 0
-        self.abrir_sagas(fila)
-
-    def abrir_sagas(self, fila: FilaDeEventos) -> None:
-        """Em Pedidos, publica o pedido.criado dos pendentes gravados depois de `ultimo_aberto`."""
-        if self.nome != "pedidos":
-            return
-        consulta = """
-            SELECT pedidos.rowid, evento, corpo FROM pedidos JOIN respostas ON causa = pedido
-             WHERE pedidos.rowid > ? AND estado = 'pendente' ORDER BY pedidos.rowid"""
-        eventos = []
-        for rowid, id, corpo in self.banco.execute(consulta, (self.ultimo_aberto,)):
-            eventos.append(Evento(id, corpo))
-            self.ultimo_aberto = rowid
-        if eventos:
-            fila.publicar(eventos)
 
     def agir(self, evento: Evento) -> Evento:
         """Chama a função que trata este evento e devolve a resposta dela.

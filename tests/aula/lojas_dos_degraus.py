@@ -18,6 +18,7 @@ from duas_fases.coordenador import recuperar
 from duas_fases.diagrama import COORDENADOR
 from duas_fases.falhas import ParticipanteNaRede, Rede
 from duas_fases.participante import Participante, Recusa
+from saga.caixa_de_saida import ServicoDePedidos
 from saga.coreografia import Evento
 from saga.servico import Servico
 from simulacao.banco import BancoSimulado
@@ -25,7 +26,7 @@ from simulacao.casos import Caso
 from simulacao.loja import Codigo, ProgramaMorto
 from simulacao.loja_2pc import LogSimulado, Loja2PC
 from simulacao.loja_saga import ESQUEMAS as ESQUEMAS_DA_SAGA
-from simulacao.loja_saga import MODULOS, FilaSimulada, LojaSaga, passo_de_trabalho
+from simulacao.loja_saga import MODULOS, LojaSaga, passo_de_trabalho
 
 Funcao = Callable[..., None]
 
@@ -206,6 +207,7 @@ class SemDefesas(LojaSaga):
         }
         super().__init__(_codigo_de(funcao), caso, esquemas=esquemas, **falhas)
 
-    def recuperar(self, servico: Servico, fila: FilaSimulada) -> None:
+    def recuperar(self, servico: Servico) -> None:
         """Pedidos só publica um pedido.criado se ainda não publicou nada."""
-        servico.ultimo_aberto = len(self.pedidos) if self.publicados else 0
+        if isinstance(servico, ServicoDePedidos):
+            servico.ultimo_aberto = len(self.pedidos) if self.publicados else 0

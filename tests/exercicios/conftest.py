@@ -31,7 +31,7 @@ def a_loja_abre(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[s
             conferir_servico(nome, modulo.OUVE)
         with em_uma_linha(f"servico_{nome}.py, em TABELAS"):  # o SQL roda a cada início
             Banco().executescript(f"{modulo.TABELAS}; {modulo.TABELAS}")
-        if nome != "pedidos":  # que termina com main_de_pedidos
+        if nome != "pedidos":  # que não chama main, porque também grava os pedidos
             monkeypatch.setitem(sys.modules, "principal", principal := Mock())
             with em_uma_linha(f"servico_{nome}.py, no fim"):
                 arquivo = runpy.run_path(ARQUIVOS[nome], run_name="__main__")

@@ -104,15 +104,14 @@ def test_um_servico_que_o_rabbitmq_esqueceu_percebe(fila_de):
     estoque = fila_de("estoque")
     estoque.canal.basic_cancel("estoque")
     with pytest.raises(SemConexao, match="esqueceu"):
-        esperar(estoque.esperar, "o erro")
+        esperar(lambda: estoque.esperar(segundos=0), "o erro")
 
 
-@pytest.mark.parametrize("servico, segundos", [("estoque", 0.2), ("pedidos", 0.02)])
-def test_com_a_fila_vazia_so_pedidos_volta_logo_para_olhar_o_banco(fila_de, servico, segundos):
-    fila = fila_de(servico)
+def test_uma_fila_vazia_espera_o_tempo_que_o_servico_pede(fila_de):
+    fila = fila_de("estoque")
     fila.chegou_algum = Mock()
-    fila.esperar()
-    fila.chegou_algum.wait.assert_called_once_with(timeout=segundos)
+    fila.esperar(segundos=7)
+    fila.chegou_algum.wait.assert_called_once_with(timeout=7)
 
 
 def test_num_cluster_basta_um_endereco_responder(rabbitmq, maquina):

@@ -8,12 +8,13 @@ from collections.abc import Iterable
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from comum.opcoes import QuemCai
 from comum.pasta import Esquemas
 from comum.raias import Passo, passo_de_queda
 from comum.veredito import PARTES
+from saga.caixa_de_saida import ServicoDePedidos
 from saga.coreografia import EVENTOS, SERVICOS, Evento
 from saga.diagrama import passos_de
 from saga.servico import RESPOSTAS, FilaDeEventos, Servico
@@ -78,13 +79,23 @@ class LojaSaga(LojaSimulada):
 
     def abrir_a_loja(self) -> None:
         """Inicia os serviços e grava os pedidos. Aqui, nada falha ainda."""
-        self.servicos = {nome: ServicoSimulado(self, nome) for nome in SERVICOS}
+        self.servicos = {nome: self._iniciar(nome) for nome in SERVICOS}
         porta = self.servicos["pedidos"]
-        self.ultima_funcao = porta.modulo.criar
+        assert isinstance(porta, ServicoDePedidos)
+        self.ultima_funcao = porta.criar
         with self.sem_falhas():
             for id, novo in self.pedidos.items():
                 self.observador.ao_agir(Passo(id, "pedidos", "trabalho", "criar"))
-                porta.modulo.gravar_pedidos(porta, [{**novo, "id": id}])
+                porta.gravar([{**novo, "id": id}])
+
+    def _iniciar(self, nome: str) -> "ServicoSimulado":
+        """O arquivo do serviço roda outra vez, porque as variáveis dele morrem com o programa."""
+        modulo = ModuleType(MODULOS[nome].__name__)
+        modulo.__file__ = ARQUIVOS[nome]
+        exec(COMPILADOS[nome], vars(modulo))
+        if nome == "pedidos":
+            return PedidosSimulado(self, modulo.OUVE, self.bancos[nome], modulo.criar)
+        return ServicoSimulado(self, nome, modulo.OUVE, self.bancos[nome])
 
     def _dar_a_vez_a_todos(self) -> None:
         while candidatos := [nome for nome in self.prioridade if self._tem_trabalho(nome)]:
@@ -105,7 +116,7 @@ class LojaSaga(LojaSimulada):
     def _tem_trabalho(self, nome: str) -> bool:
         fila = self.filas[nome]
         falta_recuperar = nome == "pedidos" and fila.conexao_nova  # os outros não têm o que fazer
-        return nome != self.fora_do_ar and (falta_recuperar or fila.esperar())
+        return nome != self.fora_do_ar and (falta_recuperar or bool(fila.esperando))
 
     def _dar_a_vez(self, servico: Servico, fila: "FilaSimulada") -> None:
         """Faz o que o laço de mensageria/consumidor.py faz."""
@@ -113,7 +124,7 @@ class LojaSaga(LojaSimulada):
         try:
             if fila.conexao_nova:
                 fila.conexao_nova = False
-                self.recuperar(servico, fila)
+                self.recuperar(servico)
             servico.dar_uma_volta(fila)
             self.contar_efeito()  # se o código segurou uma morte, ela acontece agora
             if self.levantada:
@@ -126,9 +137,9 @@ class LojaSaga(LojaSimulada):
             if servico.nome != self.fora_do_ar:
                 self.trazer_de_volta(servico.nome)
 
-    def recuperar(self, servico: Servico, fila: "FilaSimulada") -> None:
+    def recuperar(self, servico: Servico) -> None:
         """Chama a recuperação de verdade, que os primeiros degraus ainda não têm."""
-        servico.recuperar(fila)
+        servico.recuperar()
 
     def _talvez_matar_pedidos(self) -> None:
         if self.pedidos_cai_apos in self.publicados and not self.fora_do_ar and not self.ja_voltou:
@@ -138,7 +149,7 @@ class LojaSaga(LojaSimulada):
 
     def _reiniciar(self, nome: str) -> None:
         self.bancos[nome].reabrir()
-        self.servicos[nome] = ServicoSimulado(self, nome)
+        self.servicos[nome] = self._iniciar(nome)
         self._reconectar(nome)
 
     def _reconectar(self, nome: str) -> None:
@@ -185,14 +196,13 @@ class LojaSaga(LojaSimulada):
 
 
 class ServicoSimulado(Servico):
-    """Um serviço que acabou de ser iniciado, com as funções do código à prova."""
+    """Um serviço que acabou de ser iniciado, com as funções do código à prova.
 
-    def __init__(self, loja: LojaSaga, nome: str):
-        # O arquivo do serviço roda outra vez, porque as variáveis dele morrem com o programa.
-        self.modulo = ModuleType(MODULOS[nome].__name__)
-        self.modulo.__file__ = ARQUIVOS[nome]
-        exec(COMPILADOS[nome], vars(self.modulo))
-        super().__init__(nome, self.modulo.OUVE, loja.bancos[nome])
+    argumentos: os da classe de verdade.
+    """
+
+    def __init__(self, loja: LojaSaga, *argumentos: Any):
+        super().__init__(*argumentos)
         self.loja = loja
         self.funcoes = loja.codigo.carregar()
         self.tratados: set[str] = set()  # os ids dos eventos em que ele agiu, nesta vida
@@ -235,6 +245,10 @@ class ServicoSimulado(Servico):
         return resposta
 
 
+class PedidosSimulado(ServicoSimulado, ServicoDePedidos):
+    """Um serviço simulado que também abre as sagas, com a caixa de saída de verdade."""
+
+
 class FilaSimulada:
     """A fila de um serviço, durante uma conexão. esperando: o que ela ainda não entregou."""
 
@@ -247,8 +261,8 @@ class FilaSimulada:
         self.entregas = 0
         self.conexao_nova = True
 
-    def esperar(self) -> bool:
-        """Diz se há algum evento para receber."""
+    def esperar(self, segundos: float) -> bool:
+        """Diz na hora se há algum evento para receber."""
         return bool(self.esperando)
 
     def receber(self) -> list[Evento]:

@@ -12,7 +12,8 @@ from comum.opcoes import QuemCai
 from comum.veredito import estado_em_json, situacao
 from duas_fases import coordenador
 from programas import compra
-from saga.servico import RESPOSTAS, Servico
+from saga.caixa_de_saida import ServicoDePedidos
+from saga.servico import RESPOSTAS
 from simulacao import loja_2pc, loja_saga
 from simulacao.busca import Falha, Plano
 from simulacao.casos import DE_UM_PEDIDO, DOS_CENARIOS, SALDO_PARA_UM_SO, UM_VAI_E_OUTRO_VOLTA, Caso
@@ -150,16 +151,39 @@ def test_compensar_de_novo_nao_devolve_mais_nada(compensada, nome, evento):
     assert estado_em_json(compensada.bancos) == antes
 
 
-def test_ao_conectar_pedidos_so_abre_de_novo_a_saga_dos_pendentes():
-    pedidos = Servico("pedidos", servico_pedidos.OUVE, Banco())
+@pytest.fixture
+def pedidos():
+    """O serviço de Pedidos, com p-1, p-2 e p-3 gravados e nenhuma saga aberta."""
+    pedidos = ServicoDePedidos(servico_pedidos.OUVE, Banco(), servico_pedidos.criar)
     pedidos.banco.executescript(servico_pedidos.TABELAS + RESPOSTAS)
-    servico_pedidos.gravar_pedidos(pedidos, [compra(livro=1)] * 3)
+    pedidos.gravar([compra(livro=1)] * 3)
+    return pedidos
+
+
+def publicados_numa_volta(servico):
+    fila = Mock(esperar=Mock(return_value=False))
+    servico.dar_uma_volta(fila)
+    return [evento.id for chamada in fila.publicar.mock_calls for evento in chamada.args[0]]
+
+
+def test_na_mesma_conexao_pedidos_abre_cada_saga_uma_vez_so(pedidos):
+    publicados_numa_volta(pedidos)
+    pedidos.gravar([compra(livro=1)])
+    assert publicados_numa_volta(pedidos) == ["p-4:pedido.criado"]
+
+
+def test_ao_conectar_pedidos_so_abre_de_novo_a_saga_dos_pendentes(pedidos):
+    publicados_numa_volta(pedidos)
     servico_pedidos.concluir(pedidos.banco, pedidos.anotada("p-1").pedido)
     servico_pedidos.cancelar(pedidos.banco, pedidos.anotada("p-3").pedido)
-    fila = Mock()
-    pedidos.recuperar(fila)
-    (publicados,) = fila.publicar.call_args.args
-    assert [evento.id for evento in publicados] == ["p-2:pedido.criado"]
+    pedidos.recuperar()
+    assert publicados_numa_volta(pedidos) == ["p-2:pedido.criado"]
+
+
+def test_com_a_fila_vazia_pedidos_volta_a_olhar_o_banco_em_20_ms(pedidos):
+    fila = Mock(esperar=Mock(return_value=False))
+    pedidos.dar_uma_volta(fila)
+    fila.esperar.assert_called_once_with(segundos=0.02)
 
 
 def test_pedidos_morto_nao_publica_nada():
