@@ -157,6 +157,32 @@ def test_o_comando_impresso_funciona_com_o_python_que_foi_digitado(maquina):
     assert maquina.fins(LOJA) == {"p-1": "concluido"}
 
 
+# --- uma regra que um aluno escreve ---
+
+
+def recusar_com_return(maquina, valor):
+    """Faz o `prometer` de Pagamentos devolver este valor para os dois livros de Ana."""
+    regra = f'    if pedido["total"] > 5000:\n        return {valor}\n'
+    maquina.editar(
+        "monolito/pagamentos.py", "    if not cliente:\n", f"{regra}    if not cliente:\n"
+    )
+
+
+@pytest.mark.parametrize("valor", ['Recusa("acima do limite")', "False", "True"])
+def test_um_prometer_que_devolve_algo_e_um_erro_que_diz_como_recusar(maquina, valor):
+    recusar_com_return(maquina, valor)
+    erro = maquina.rodar(MONOLITO, status=1).splitlines()[-1]
+    exigir_nesta_ordem(erro, "prometer de pagamentos", "NÃO é `raise Recusa")
+
+
+def test_um_prometer_que_devolve_algo_nao_deixa_promessa_nem_trava(maquina):
+    recusar_com_return(maquina, "False")
+    maquina.rodar(MONOLITO, status=1)
+    sobras = "SELECT pedido FROM promessas UNION SELECT pedido FROM travas"
+    assert maquina.sql("monolito/pagamentos", sobras) == []
+    assert maquina.vendas(LOJA) == sucessos(0)
+
+
 # --- pedidos ao mesmo tempo ---
 
 
