@@ -35,7 +35,7 @@ MOTIVOS: dict[type[BaseException], str] = {  # só os casos previsíveis numa au
 SEM_CAMINHO = (errno.EHOSTUNREACH, errno.EHOSTDOWN, errno.ENETUNREACH)  # vêm num OSError comum
 
 
-class SemConexao(AMQPError):
+class SemConexao(Exception):
     """Não dá para usar o RabbitMQ agora. O texto diz por quê."""
 
 
@@ -93,8 +93,6 @@ def _desembrulhar(erro: BaseException) -> BaseException:
 
 def explicar(erro: BaseException) -> str:
     """Devolve o motivo de um erro em português ou, se é raro, nas palavras de quem o levantou."""
-    if isinstance(erro, SemConexao):
-        return str(erro)
     if isinstance(erro, exceptions.ConnectionClosedByBroker) and erro.reply_code == 403:
         return "ele recusou o usuário ou a senha (ACCESS_REFUSED)"
     if isinstance(erro, (exceptions.ConnectionClosedByBroker, exceptions.ChannelClosedByBroker)):
@@ -105,15 +103,18 @@ def explicar(erro: BaseException) -> str:
 
 
 @contextmanager
-def timeout_vira_sem_conexao() -> Iterator[None]:
-    """Troca o TimeoutError de uma chamada ao pika, que espera 10 segundos, por SemConexao.
+def erro_do_pika_vira_sem_conexao() -> Iterator[None]:
+    """Troca por SemConexao o erro de uma chamada nossa ao pika. Toda chamada precisa disto.
 
-    Assim, ninguém confunde esse erro com um TimeoutError de uma função de negócio.
+    Um serviço só reconecta com SemConexao. Assim, um erro do pika ou um TimeoutError que vem de uma
+    função de negócio o encerra, como qualquer outro erro dela.
     """
     try:
         yield
-    except TimeoutError as erro:
+    except TimeoutError as erro:  # o pika espera 10 segundos por uma resposta
         raise SemConexao(DEMOROU) from erro
+    except AMQPError as erro:
+        raise SemConexao(explicar(erro)) from erro
 
 
 class Espera:
@@ -128,6 +129,11 @@ class Espera:
         if motivo not in self.motivos_ditos:
             dizer(f"{self.quem}: esperando o RabbitMQ: {motivo}")
         self.motivos_ditos.add(motivo)
+
+    @erro_do_pika_vira_sem_conexao()
+    def vigiar(self, conexao: Connection) -> None:
+        """Passa a avisar também quando o RabbitMQ, sem memória, segura quem publica."""
+        conexao.add_on_connection_blocked_callback(lambda *_: self.avisar(SEM_MEMORIA))
 
     def terminar(self) -> None:
         """Esquece os motivos, porque o programa entrou."""

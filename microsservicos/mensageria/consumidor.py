@@ -4,10 +4,9 @@ import time
 from typing import NoReturn
 
 from pika import URLParameters
-from pika.exceptions import AMQPError
 
 from comum.terminal import dizer
-from mensageria.conexao import SEM_MEMORIA, Espera, conectar, explicar
+from mensageria.conexao import Espera, SemConexao, conectar
 from mensageria.fila import Fila
 from mensageria.registro import identificar
 from saga.falhas import FilaComFalhas, Interferencia
@@ -27,7 +26,7 @@ def servir(
         try:
             conexao, onde = conectar(enderecos)
             with conexao:
-                conexao.add_on_connection_blocked_callback(lambda *_: espera.avisar(SEM_MEMORIA))
+                espera.vigiar(conexao)
                 fila: Fila | FilaComFalhas
                 fila = Fila(conexao, nome_da_loja, servico.nome, id_do_banco)
                 dizer(f"{servico.nome}: ouvindo a fila {fila.nome}, em {onde}")
@@ -37,6 +36,6 @@ def servir(
                 servico.recuperar()
                 while True:
                     servico.dar_uma_volta(fila)
-        except AMQPError as erro:  # o que estava sem ack volta para a fila
-            espera.avisar(explicar(erro))
+        except SemConexao as erro:  # o que estava sem ack volta para a fila
+            espera.avisar(str(erro))
         time.sleep(0.5)

@@ -14,7 +14,7 @@ from pika.adapters.thread_safe_connection import Channel
 from pika.spec import Basic
 
 from comum.terminal import abreviar, dizer, legivel
-from mensageria.conexao import SemConexao, timeout_vira_sem_conexao
+from mensageria.conexao import SemConexao, erro_do_pika_vira_sem_conexao
 from mensageria.recibos import Recibos
 from mensageria.registro import registrar_o_banco
 from mensageria.topologia import declarar
@@ -28,11 +28,11 @@ LOTE = 500  # quantos eventos, no máximo, um serviço trata de uma vez
 class Fila:
     """A fila de um serviço, e por onde ele publica. Dura o mesmo que a conexão.
 
-    Se a conexão cai, os métodos levantam AMQPError, e a próxima começa com outra Fila. Se a
+    Se a conexão cai, os métodos levantam SemConexao, e a próxima começa com outra Fila. Se a
     loja já tem este serviço com outro banco, criar a Fila encerra o programa.
     """
 
-    @timeout_vira_sem_conexao()
+    @erro_do_pika_vira_sem_conexao()
     def __init__(self, conexao: Connection, nome_da_loja: str, servico: str, id_do_banco: int):
         self.exchange = nome_da_loja
         self.servico = servico
@@ -48,6 +48,7 @@ class Fila:
         self.canal.basic_qos(prefetch_count=2 * LOTE)  # depois de dois lotes, espera um ack
         self.canal.basic_consume(self.nome, self._ao_chegar, consumer_tag=servico)
 
+    @erro_do_pika_vira_sem_conexao()
     def publicar(self, eventos: list[Evento]) -> None:
         """Publica todos os eventos e só depois espera o RabbitMQ guardar cada um."""
         self.diagrama.desenhar(eventos)  # antes, para a seta aparecer antes do que ela causa
@@ -83,6 +84,7 @@ class Fila:
         """Devolve os eventos que já chegaram, até um LOTE. O RabbitMQ os guarda até o ack."""
         return [self.entregues.popleft() for _ in range(min(LOTE, len(self.entregues)))]
 
+    @erro_do_pika_vira_sem_conexao()
     def ack(self, eventos: list[Evento]) -> None:
         """Deixa a fila esquecer estes eventos."""
         for evento in eventos:
@@ -110,8 +112,8 @@ class Fila:
         self.entregues.append(evento)
         self.chegou_algum.set()
 
-    @timeout_vira_sem_conexao()
+    @erro_do_pika_vira_sem_conexao()
     def _conferir_conexao(self) -> None:
-        """Levanta AMQPError se a conexão caiu, se a fila sumiu ou se ninguém mais a ouve."""
+        """Levanta SemConexao se a conexão caiu, se a fila sumiu ou se ninguém mais a ouve."""
         if not self.canal.queue_declare(self.nome, passive=True).method.consumer_count:
             raise SemConexao("ele esqueceu que este serviço ouvia a fila")

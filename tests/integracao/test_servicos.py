@@ -8,7 +8,7 @@ import pytest
 from pika import BasicProperties
 
 from comum.terminal import MORTO
-from programas import ENVIAR, ESTOQUE, LANCADOR, PEDIDOS, esperar, sucessos
+from programas import ENVIAR, ENVIO, ESTOQUE, LANCADOR, PEDIDOS, esperar, sucessos
 from saga.coreografia import SERVICOS
 
 pytestmark = pytest.mark.usefixtures("rabbitmq")
@@ -122,6 +122,64 @@ def test_se_as_filas_somem_o_pedido_termina_assim_mesmo(maquina, canal):
     maquina.iniciar_servico("envio")
     maquina.esperar_fim()
     assert maquina.vendas() == sucessos(1)
+
+
+# Fecha a conexão logo antes de cada linha nossa que chama o pika, uma vez para cada linha.
+CONEXAO_QUE_CAI = """
+import inspect, sys, time
+from pika.adapters.thread_safe_connection import Channel, Connection
+
+time.sleep = lambda segundos: None  # reconecta sem a pausa
+fechar = Connection.close
+linhas = set()
+
+def derrubar_antes(metodo):
+    def chamar(objeto, *argumentos, **opcoes):
+        global conexao
+        if isinstance(objeto, Connection):
+            conexao = objeto
+        quem_chamou = sys._getframe(1)
+        linha = quem_chamou.f_code.co_filename, quem_chamou.f_lineno
+        if "mensageria" in linha[0] and linha not in linhas:
+            linhas.add(linha)
+            print("cai antes de", metodo.__name__, flush=True)
+            fechar(conexao)
+        return metodo(objeto, *argumentos, **opcoes)
+    return chamar
+
+for classe in Connection, Channel:
+    for nome, metodo in inspect.getmembers(classe, inspect.isfunction):
+        if not nome.startswith("_"):
+            setattr(classe, nome, derrubar_antes(metodo))
+"""
+
+
+def test_caia_a_conexao_quando_cair_o_servico_so_reconecta(maquina, canal):
+    maquina.rodar_antes(CONEXAO_QUE_CAI)
+    estoque = maquina.iniciar_servico("estoque")
+    estoque.esperar_linha("ouvindo a fila", vezes=2)  # caiu ao entrar e com a fila vazia
+    canal.basic_publish(nome_da_loja(estoque), "pedido.criado", CORPO)
+    estoque.esperar_linha("cai antes de (basic_publish|basic_ack)", vezes=2)
+    estoque.esperar_linha("ouvindo a fila", vezes=4)
+    assert maquina.sql("microsservicos/estoque", "SELECT * FROM reservas") == [("p-1", "livro", 2)]
+
+
+@pytest.mark.parametrize(
+    "engano, erro",
+    [
+        ("pika.BlockingConnection(pika.ConnectionParameters(port=1))", "AMQPConnectionError"),
+        ("raise TimeoutError", "TimeoutError"),
+    ],
+)
+def test_um_erro_de_rede_numa_funcao_encerra_o_servico(maquina, canal, engano, erro):
+    fim = 'return novo_evento("envio.despachado", pedido)'
+    maquina.editar(ENVIO, fim, f"import pika; {engano}")
+    envio = maquina.iniciar_servico("envio")
+    canal.basic_publish(nome_da_loja(envio), "pagamento.aprovado", CORPO)
+    envio.esperar_linha("Traceback|esperando o RabbitMQ")
+    assert not envio.linhas_com("esperando o RabbitMQ")
+    assert erro in maquina.terminar(envio, status=1).splitlines()[-1]
+    assert maquina.sql("microsservicos/envio", "SELECT * FROM envios") == []
 
 
 @pytest.mark.longo
