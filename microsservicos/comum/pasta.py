@@ -94,7 +94,7 @@ class Pasta:
                     return banco
                 banco.close()
         na_memoria = Banco()
-        na_memoria.executescript(sql)
+        executar_comandos(na_memoria, sql)
         return na_memoria
 
     def ler_valor(self, nome_do_arquivo: str, consulta: str, esperar: bool = True) -> Any:
@@ -131,14 +131,21 @@ class Pasta:
 
 
 def executar_comandos(banco: Banco | sqlite3.Cursor, sql: str) -> None:
-    """Executa vários comandos separados por ";", sem o COMMIT que `executescript` faria antes."""
+    """Executa vários comandos separados por ";", sem o COMMIT que `executescript` faria antes.
+
+    Se um deles falha, o erro do sqlite3 termina com o texto desse comando.
+    """
     comando = ""
-    for trecho in sql.split(";"):
-        comando += f"{trecho};"
-        if sqlite3.complete_statement(comando):  # senão, o ";" era de um comentário ou de um texto
-            banco.execute(comando)
-            comando = ""
-    banco.execute(comando)  # se sobrou algo, o SQLite diz qual é o erro
+    try:
+        for trecho in sql.split(";"):
+            comando += f"{trecho};"
+            if sqlite3.complete_statement(comando):  # senão, o ";" era de um comentário ou texto
+                banco.execute(comando)
+                comando = ""
+        banco.execute(comando)  # se sobrou algo, o SQLite diz qual é o erro
+    except sqlite3.Error as erro:
+        erro.args = (f"{erro}, neste comando:\n{comando.strip()}",)
+        raise
 
 
 def _versao(banco: Banco) -> int:

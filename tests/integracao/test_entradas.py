@@ -208,6 +208,36 @@ def test_um_sql_que_mudou_e_dito_e_o_programa_segue(maquina, antes, depois):
     assert maquina.fins("monolito")["p-2"] == "concluido"
 
 
+def acrescentar_ao_sql_de_estoque(maquina, comando):
+    """Põe este comando no fim de TABELAS, nas duas lojas."""
+    fim = "('notebook', 2, 2);\n"
+    for arquivo in "monolito/estoque.py", ESTOQUE:
+        maquina.editar(arquivo, fim, f"{fim}{comando}\n")
+
+
+@pytest.mark.parametrize("com_limpar, programa", [(MONOLITO, MONOLITO), (LANCADOR, ESTOQUE)])
+def test_um_comando_que_so_falha_no_segundo_inicio_e_citado_no_erro(maquina, com_limpar, programa):
+    comando = "INSERT INTO produtos VALUES ('mapa', 1, 1);"
+    acrescentar_ao_sql_de_estoque(maquina, comando)
+    maquina.rodar(f"{com_limpar} --limpar")
+    erro, citado = maquina.rodar(programa, status=1).splitlines()[-2:]
+    assert "UNIQUE constraint failed" in erro and citado == comando
+
+
+@pytest.mark.parametrize("programa", [MONOLITO, LANCADOR])
+def test_um_comando_que_falha_numa_pasta_nova_e_citado_no_erro(maquina, programa):
+    comando = "INSERT INTO produtos VALUES ('mapa', 1);"
+    acrescentar_ao_sql_de_estoque(maquina, comando)
+    maquina.dados.mkdir()
+    assert maquina.rodar(programa, status=1).splitlines()[-1] == comando
+
+
+def test_com_o_sql_mudado_um_comando_que_cita_uma_coluna_que_falta_nao_encerra(maquina, pasta):
+    acrescentar_ao_sql_de_estoque(maquina, "UPDATE produtos SET peso = 1;")
+    assert "--limpar" in maquina.rodar(MONOLITO).splitlines()[0]
+    assert maquina.fins("monolito")["p-2"] == "concluido"
+
+
 # --- loja.db, que guarda o nome da loja ---
 
 
