@@ -53,6 +53,7 @@ def _ler_endereco(url: str) -> URLParameters:
     if re.fullmatch(FORMATO_DA_URL, url):
         with suppress(Exception):  # cada opção errada dá um erro diferente no pika
             endereco = URLParameters(url)
+            endereco.host.encode("idna")  # falha com uma parte vazia, como a de 192.168..10
             endereco.heartbeat = 10  # segundos; uma conexão muda é dada por morta depois de uns 30
             endereco.blocked_connection_timeout = 30  # sem memória, o RabbitMQ segura quem publica
             return endereco

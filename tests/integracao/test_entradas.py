@@ -291,6 +291,16 @@ def test_um_endereco_errado_e_recusado_sem_mostrar_a_senha(maquina, programa):
     assert not maquina.dados.exists()
 
 
+@pytest.mark.parametrize("nome", ["192.168..10", "a" * 64])
+@pytest.mark.parametrize("programa", [ESTOQUE, RABBITMQ])
+def test_um_nome_que_nenhuma_maquina_pode_ter_e_recusado_na_hora(maquina, programa, nome):
+    maquina.ambiente["RABBITMQ_URL"] = f"amqp://{nome}/"
+    iniciado = maquina.iniciar(programa, ate=".")
+    assert iniciado.tela.startswith("RABBITMQ_URL não é um endereço")
+    maquina.terminar(iniciado, status=2)
+    assert not maquina.dados.exists()
+
+
 @pytest.mark.parametrize("programa", [PEDIDOS, ESTOQUE, LANCADOR, RABBITMQ])
 def test_sem_o_pika_o_programa_diz_como_instalar(maquina, programa):
     maquina.rodar_antes("import sys; sys.modules['pika'] = None")
