@@ -15,8 +15,8 @@ from comum.terminal import dizer
 
 PACIENCIA = 1  # segundos de espera por outro programa, antes de dizer isso na tela
 SO_TRANSACAO = (
-    "tire o commit, o rollback, o executescript ou o `with banco`. Use banco.execute, porque "
-    "nesta loja só `with transacao(banco)` faz o COMMIT, depois que a sua função termina"
+    "tire o commit, o rollback, o executescript ou o `with banco`, porque quem encerra a transação "
+    "é a loja. Para não ter o que desfazer, confira tudo antes de escrever, como faz Estoque"
 )
 
 

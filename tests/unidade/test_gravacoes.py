@@ -17,13 +17,18 @@ def banco(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "engano", ["banco.commit()", "with banco: pass", "banco.executescript('')"]
+    "engano", ["banco.commit()", "banco.rollback()", "with banco: pass", "banco.executescript('')"]
 )
 def test_quem_encerra_a_transacao_no_meio_nao_grava_nada(banco, engano):
     with pytest.raises(RuntimeError, match="tire o commit"), transacao(banco):
         banco.execute("INSERT INTO numeros VALUES (1)")
         exec(engano)
     assert banco.execute("SELECT * FROM numeros").fetchall() == []
+
+
+def test_o_erro_de_um_rollback_aconselha_conferir_antes_de_escrever(banco):
+    with pytest.raises(RuntimeError, match="confira tudo antes de escrever"), transacao(banco):
+        banco.rollback()
 
 
 def test_todo_commit_espera_pelo_disco(banco):
