@@ -14,6 +14,7 @@ from programas import (
     MONOLITO,
     PEDIDOS,
     RABBITMQ,
+    compra,
     em_linhas,
     exigir_nesta_ordem,
 )
@@ -90,6 +91,17 @@ def dar_um_cupom(maquina, desconto):
 def test_um_total_que_nao_serve_e_um_erro_e_nada_e_gravado(maquina, porta, loja, desconto):
     dar_um_cupom(maquina, desconto)
     tela = maquina.rodar(f"{porta} --produto caneca --quantidade 1", status=1)
+    assert tela.splitlines()[-1].startswith("ValueError: total")
+    assert maquina.fins(loja) == {}
+
+
+@nas_duas_portas
+@pytest.mark.parametrize("posicao", [1, 2])
+def test_um_total_que_nao_serve_e_achado_tambem_depois_do_primeiro(maquina, porta, loja, posicao):
+    dar_um_cupom(maquina, "total -= 3000")
+    pedidos = [compra(livro=1), compra(livro=1)]
+    pedidos.insert(posicao, compra(caneca=1))  # o único que fica negativo
+    tela = maquina.rodar(f"{porta} --arquivo -", status=1, entrada=em_linhas(*pedidos))
     assert tela.splitlines()[-1].startswith("ValueError: total")
     assert maquina.fins(loja) == {}
 
