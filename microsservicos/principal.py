@@ -48,14 +48,13 @@ def abrir_o_banco_de_pedidos(
 
 def publicar_e_ouvir(servico: Servico, opcoes: Namespace) -> NoReturn:
     """Entrega o serviço a `servir`, que repete `servico.dar_uma_volta` até o programa morrer."""
-    from mensageria.conexao import ler_enderecos
     from mensageria.consumidor import servir
 
     pasta = pasta_da_saga(opcoes.dados)
     comando = pasta.comando(f"microsservicos/servico_{servico.nome}.py")
     como_voltar = "" if DO_LANCADOR else f"Para voltar: {comando}"  # o lançador diz o que digitar
     interferencia = Interferencia(opcoes.passo, opcoes.falha, como_voltar)
-    servir(servico, nome_gravado(pasta), ler_enderecos(), interferencia)
+    servir(servico, nome_gravado(pasta), interferencia)
 
 
 # --- a tela e as opções ---

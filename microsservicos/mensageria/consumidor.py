@@ -3,23 +3,17 @@
 import time
 from typing import NoReturn
 
-from pika import URLParameters
-
 from comum.terminal import dizer
-from mensageria.conexao import Espera, SemConexao, conectar
+from mensageria.conexao import Espera, SemConexao, conectar, ler_enderecos
 from mensageria.fila import Fila
 from mensageria.registro import identificar
 from saga.falhas import FilaComFalhas, Interferencia
 from saga.servico import Servico
 
 
-def servir(
-    servico: Servico,
-    nome_da_loja: str,
-    enderecos: list[URLParameters],
-    interferencia: Interferencia,
-) -> NoReturn:
-    """A cada conexão, recupera e processa um lote depois do outro, até o programa morrer."""
+def servir(servico: Servico, nome_da_loja: str, interferencia: Interferencia) -> NoReturn:
+    """A cada conexão, recupera e dá uma volta depois da outra, até o programa morrer."""
+    enderecos = ler_enderecos()
     id_do_banco = identificar(servico.banco)
     espera = Espera(servico.nome)
     while True:
