@@ -72,7 +72,7 @@ class Lancador:
 
     def rodar(self) -> int:
         """Roda até um Ctrl-C ou, com --ate-concluir, o último pedido. Devolve o status de saída."""
-        dizer("Não participo da saga: só digito por você o comando de cada terminal.")
+        dizer("Sou o lançador: digito os comandos por você e não participo da saga.")
 
         # 1. Mandar um pedido. Ele espera no banco de Pedidos até esse serviço publicá-lo.
         if not self.opcoes.sem_pedido:
@@ -103,6 +103,7 @@ class Lancador:
 
     def enviar_primeiro_pedido(self) -> int:
         """Repassa a Pedidos as opções de pedido que o lançador recebeu. Devolve o status dele."""
+        dizer("Com --so-enviar, o pedido espera no banco de Pedidos até os serviços rodarem:")
         palavras = palavras_do_pedido(self.opcoes)
         return self.executar(*ENVIAR, *palavras, com_pipe=self.opcoes.arquivo is None).wait()
 

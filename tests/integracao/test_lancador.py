@@ -43,6 +43,14 @@ def test_os_programas_sao_iniciados_em_ordem(ocioso):
     ]
 
 
+def test_a_primeira_linha_diz_o_que_ele_e_e_depois_que_nao_participa_da_saga(ocioso):
+    exigir_nesta_ordem(ocioso.tela.splitlines()[0], "Sou o lançador", "não participo da saga")
+
+
+def test_sem_um_pedido_nenhuma_linha_diz_onde_ele_espera(ocioso):
+    assert not ocioso.linhas_com("o pedido espera")
+
+
 def test_uma_palavra_desconhecida_mostra_a_ajuda_de_novo(ocioso):
     ocioso.digitar("python monolito/app.py", ate="Ctrl-C encerra")
     assert len(ocioso.linhas_com("Digite um nome")) == 2
@@ -162,6 +170,10 @@ def test_passo_publica_um_evento_por_enter(passo_a_passo):
 
 def test_com_passo_um_pedido_cabe_na_tela(passo_a_passo):
     assert cabe_na_tela(passo_a_passo.tela[passo_a_passo.tela.index("pedido  Pedidos") :])
+
+
+def test_antes_do_primeiro_comando_uma_linha_diz_onde_o_pedido_espera(passo_a_passo):
+    exigir_nesta_ordem(passo_a_passo.tela, "espera no banco de Pedidos", "pedidos.py --so-enviar")
 
 
 def test_sob_o_lancador_pedidos_nao_diz_o_que_gravou(passo_a_passo):
