@@ -69,7 +69,7 @@ CDPATH= cd "$(dirname "$0")/.." || exit
 [ -f orquestracao.py ] || parar "só funciono dentro do projeto, na pasta microsservicos"
 if [ -d .venv/conda-meta ]; then
     parar ".venv é um ambiente do conda, e não vou apagá-lo. Tire-o daí, crie outro como em" \
-        '"Sem sudo", no README, e rode de novo'
+        '"Sem sudo", em microsservicos/INSTALACAO.md, e rode de novo'
 fi
 
 # Um ambiente do conda traz o Python e o RabbitMQ na mesma pasta. Se há um ativado, usamos esse. Nos
@@ -96,7 +96,7 @@ fi
 
 # O que conta é o que ficou instalado, e não o status do apt-get. Com a porta 5672 ocupada, por
 # exemplo, ele instala o RabbitMQ e falha só ao ligá-lo.
-conselho='Instale-o e rode de novo, ou siga "Sem sudo", no README'
+conselho='Instale-o e rode de novo, ou siga "Sem sudo", em microsservicos/INSTALACAO.md'
 if tem_python && tem_rabbitmq; then  # o shell sqlite3 é opcional e não justifica um sudo
     echo "O Python e o RabbitMQ já estão instalados"
 elif tem apt-get; then
@@ -104,7 +104,7 @@ elif tem apt-get; then
     $sudo apt-get update
     $sudo env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=30 install -y \
         python3-venv rabbitmq-server sqlite3 ||
-        conselho='Veja o erro acima. Se você não pode usar o sudo, siga "Sem sudo", no README'
+        conselho='Veja o erro acima. Se você não pode usar o sudo, siga "Sem sudo", em microsservicos/INSTALACAO.md'
 elif tem brew; then
     brew install python rabbitmq || conselho="Veja o erro do brew acima e rode de novo"
 fi

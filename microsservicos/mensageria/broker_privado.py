@@ -79,7 +79,7 @@ def ligar_no(endereco: URLParameters) -> subprocess.Popen[bytes]:
     if not servidor:
         sair_com_erro(
             f"rabbitmq: ninguém responde em {endereco.host}:{endereco.port}, e não tenho como "
-            'ligar um. Veja "Executar", no README'
+            "ligar um. Veja microsservicos/INSTALACAO.md"
         )
     ip = socket.gethostbyname(endereco.host)
     porta_da_pagina = porta_livre()

@@ -19,7 +19,8 @@ COM_COMANDOS = [
     "tests/aula/README.md",
     "tests/exercicios/README.md",
 ]
-DOCUMENTOS = [*COM_COMANDOS, ".github/CONTRIBUTING.md", ".gabarito/respostas.md"]
+INSTALACAO = "microsservicos/INSTALACAO.md"
+DOCUMENTOS = [*COM_COMANDOS, INSTALACAO, ".github/CONTRIBUTING.md", ".gabarito/respostas.md"]
 BLOCO = re.compile(r"^```sh\n(.*?)^```\n(?:```text\n(.*?)^```)?", re.M | re.S)
 SEM_CODIGO = re.compile(r'^ *(#.*|"""[\s\S]*?""")?\n', re.M)  # um trecho pode pular essas linhas
 INSTALAR = "sh microsservicos/instalar.sh && .venv/bin/"  # .ci/run é quem roda o instalador
@@ -54,6 +55,17 @@ def test_cada_trecho_esta_no_arquivo_do_link_que_vem_antes_dele(documento):
         for parte in SEM_CODIGO.sub("", trecho).split("...\n"):
             recuos = [textwrap.indent(parte, "    " * niveis) for niveis in range(4)]
             assert any(f"\n{recuado}" in codigo for recuado in recuos), f"{arquivo}: {parte}"
+
+
+def test_a_pagina_da_instalacao_da_o_mesmo_comando_que_o_readme():
+    primeiro, *_ = BLOCO.findall((RAIZ / "README.md").read_text("utf-8"))
+    assert set(BLOCO.findall((RAIZ / INSTALACAO).read_text("utf-8"))) == {primeiro}
+
+
+def test_o_instalador_manda_ler_sem_sudo_na_pagina_que_tem_esse_titulo():
+    instalador = (RAIZ / "microsservicos/instalar.sh").read_text("utf-8")
+    assert set(re.findall(r'"Sem sudo", \w+ ([\w/.]+)', instalador)) == {INSTALACAO}
+    assert "sem-sudo" in ancoras(RAIZ / INSTALACAO)
 
 
 class Leitor:

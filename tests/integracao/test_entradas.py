@@ -327,9 +327,9 @@ def test_so_enviar_nao_precisa_do_pika(maquina):
     assert maquina.fins() == {"p-1": "pendente"}
 
 
-def test_sem_o_rabbitmq_instalado_a_linha_aponta_o_readme(isolada):
+def test_sem_o_rabbitmq_instalado_a_linha_aponta_a_pagina_da_instalacao(isolada):
     isolada.rodar_antes("import shutil; shutil.which = lambda nome: None")
-    assert "README" in isolada.recusa(RABBITMQ)
+    assert "microsservicos/INSTALACAO.md" in isolada.recusa(RABBITMQ)
 
 
 @pytest.mark.so_linux
