@@ -96,7 +96,8 @@ fi
 
 # O que conta é o que ficou instalado, e não o status do apt-get. Com a porta 5672 ocupada, por
 # exemplo, ele instala o RabbitMQ e falha só ao ligá-lo.
-conselho='Instale-o e rode de novo, ou siga "Sem sudo", em microsservicos/INSTALACAO.md'
+sem_sudo='siga "Sem sudo", em microsservicos/INSTALACAO.md'
+conselho="Instale-o e rode de novo, ou $sem_sudo"
 if tem_python && tem_rabbitmq; then  # o shell sqlite3 é opcional e não justifica um sudo
     echo "O Python e o RabbitMQ já estão instalados"
 elif tem apt-get; then
@@ -104,7 +105,7 @@ elif tem apt-get; then
     $sudo apt-get update
     $sudo env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=30 install -y \
         python3-venv rabbitmq-server sqlite3 ||
-        conselho='Veja o erro acima. Se você não pode usar o sudo, siga "Sem sudo", em microsservicos/INSTALACAO.md'
+        conselho="Veja o erro acima. Se você não pode usar o sudo, $sem_sudo"
 elif tem brew; then
     brew install python rabbitmq || conselho="Veja o erro do brew acima e rode de novo"
 fi
