@@ -325,7 +325,7 @@ def medidas(rabbitmq, tmp_path_factory):
     """A tela do benchmark, numa loja em que Pedidos leva 0,5 s para publicar um pedido.criado."""
     with Maquina(tmp_path_factory.mktemp("benchmark")) as maquina:
         demora = "if eventos:\n            import time; time.sleep(0.5)"
-        maquina.editar("microsservicos/saga/servico.py", "if eventos:", demora)
+        maquina.editar("microsservicos/saga/caixa_de_saida.py", "if eventos:", demora)
         return python(maquina, "tests/desempenho.py", "--pedidos", "200")
 
 
