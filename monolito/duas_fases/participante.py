@@ -34,8 +34,8 @@ class Negocio(Protocol):
     def o_que_trava(self, pedido: Pedido) -> list[str]:
         """Devolve os nomes do que fica travado enquanto o pedido está em dúvida."""
 
-    def prometer(self, banco: Banco, pedido: Pedido) -> object:
-        """Levanta Recusa se não vai ser possível cumprir. Devolver algo além de None é um erro."""
+    def prometer(self, banco: Banco, pedido: Pedido) -> None:
+        """Levanta Recusa se não vai ser possível cumprir."""
 
     def cumprir(self, banco: Banco, pedido: Pedido) -> None:
         """Faz o que foi prometido. Não pode mais recusar."""
@@ -62,9 +62,15 @@ class Participante:
         self.esperar_as_travas(id, recursos)
         with transacao(self.banco):
             self.travas.pegar(id, recursos)
-            devolvido = self.negocio.prometer(self.banco, pedido)
-            self.conferir_o_sim(devolvido)
+            self.chamar_prometer(pedido)
             self.banco.execute("INSERT INTO promessas VALUES (?, ?)", (id, json.dumps(pedido)))
+
+    def chamar_prometer(self, pedido: Pedido) -> None:
+        """Chama o `prometer` do negócio. Levanta ValueError se ele tenta votar com um `return`."""
+        devolvido = self.negocio.prometer(self.banco, pedido)  # type: ignore[func-returns-value]
+        if devolvido is not None:
+            erro = f"o prometer de {self.nome} devolveu {devolvido!r}"
+            raise ValueError(f"{erro}. O NÃO é `raise Recusa(MOTIVO)`, e o SIM é não devolver nada")
 
     # A fase 2 é idempotente, porque cumprir e apagar a promessa são uma transação só. O `feito` só
     # vem depois do COMMIT, porque um coordenador que o ouviu de todos pode esquecer o pedido.
@@ -100,12 +106,6 @@ class Participante:
             self.banco.execute("DELETE FROM promessas WHERE pedido = ?", (id,))
             self.travas.soltar(id)
         return pedido
-
-    def conferir_o_sim(self, devolvido: object) -> None:
-        """Levanta ValueError se `prometer` devolveu algo, para um `return False` não virar SIM."""
-        if devolvido is not None:
-            erro = f"o prometer de {self.nome} devolveu {devolvido!r}"
-            raise ValueError(f"{erro}. O NÃO é `raise Recusa(MOTIVO)`, e o SIM é não devolver nada")
 
     def esperar_as_travas(self, id: str, recursos: list[str]) -> None:
         """Só volta com os recursos livres. Levanta Recusa se o prazo do pedido acaba antes."""
