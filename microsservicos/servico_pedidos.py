@@ -67,6 +67,7 @@ if __name__ == "__main__":
     import principal
 
     opcoes, novos = principal.ler_opcoes_de_pedidos(__doc__)
+    # O sufixo dos ids só é usado numa loja de vários computadores. Você pode ignorá-lo.
     banco, sufixo = principal.abrir_o_banco_de_pedidos(TABELAS, OUVE, opcoes.dados)
     servico = ServicoDePedidos(OUVE, banco, criar)
 

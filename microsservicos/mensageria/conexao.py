@@ -105,10 +105,10 @@ def explicar(erro: BaseException) -> str:
 
 @contextmanager
 def erro_do_pika_vira_sem_conexao() -> Iterator[None]:
-    """Troca por SemConexao o erro de uma chamada nossa ao pika. Toda chamada precisa disto.
+    """Troca por SemConexao o erro de uma chamada nossa ao pika.
 
-    Um serviço só reconecta com SemConexao. Assim, um erro do pika ou um TimeoutError que vem de uma
-    função de negócio o encerra, como qualquer outro erro dela.
+    Um serviço só reconecta com SemConexao, então precisa disto em tudo o que faz com a conexão.
+    Já um erro do pika numa função de negócio encerra o serviço, como qualquer outro erro dela.
     """
     try:
         yield

@@ -50,7 +50,7 @@ class Fila:
 
     @erro_do_pika_vira_sem_conexao()
     def publicar(self, eventos: list[Evento]) -> None:
-        """Publica todos os eventos e só depois espera o RabbitMQ guardar cada um."""
+        """Desenha e publica todos os eventos. Só depois espera o RabbitMQ guardar cada um."""
         self.diagrama.desenhar(eventos)  # antes, para a seta aparecer antes do que ela causa
         for evento in eventos:
             rota = EVENTOS[evento.tipo]

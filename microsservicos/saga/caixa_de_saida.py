@@ -1,8 +1,8 @@
 """Como uma saga começa: Pedidos grava o pedido e, depois, publica o pedido.criado.
 
-São dois passos, porque nenhum COMMIT grava no banco e no RabbitMQ ao mesmo tempo. Se Pedidos
-morresse entre os dois, o pedido ficaria sem saga. Por isso o primeiro passo grava também o evento,
-e o segundo só publica o que acha no banco. É a caixa de saída, ou transactional outbox (Richardson,
+São dois passos, porque nenhum COMMIT grava no banco e no RabbitMQ ao mesmo tempo. O primeiro grava
+o pedido junto com o evento, e o segundo só publica o que acha no banco. Assim, se Pedidos morre
+entre os dois, o evento não se perde. É a caixa de saída, ou transactional outbox (Richardson,
 "Microservices Patterns", 2018, cap. 3).
 """
 

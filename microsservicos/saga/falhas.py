@@ -1,4 +1,6 @@
-"""O que --falha e --passo põem entre um serviço e a fila dele. Sem essas opções, nada aqui roda.
+"""O que --falha e --passo põem entre um serviço e a fila dele.
+
+Sem essas opções, o serviço usa a fila diretamente, e você pode pular este arquivo.
 
 Um serviço recebe, grava, publica e dá o ack. Os três momentos de --falha ficam entre esses quatro
 passos, e a morte é de verdade.
