@@ -70,6 +70,12 @@ def test_no_seu_terminal_um_servico_so_cai_num_evento_a_que_nao_respondeu(maquin
     assert re.search("^p-2 .*Estoque cai", maquina.terminar(estoque, MORTO), re.M)
 
 
+def test_a_seta_e_a_queda_de_um_servico_ficam_sob_um_cabecalho_so(maquina, canal):
+    envio = maquina.iniciar_servico("envio", "--falha depois-de-responder")
+    canal.basic_publish(nome_da_loja(envio), "pagamento.aprovado", CORPO)
+    assert maquina.terminar(envio, MORTO).count("pedido  Pedidos") == 1
+
+
 def test_o_que_o_servico_nao_entende_vai_para_as_mortas_e_ele_segue(maquina, canal):
     estoque = maquina.iniciar_servico("estoque")
     nome = nome_da_loja(estoque)
