@@ -37,7 +37,7 @@ def main(nome: str, tabelas: str, ouve: Mapping[str, Tratador], descricao: str) 
 def abrir_o_banco_de_pedidos(
     tabelas: str, ouve: Mapping[str, Tratador], dados: Path | None
 ) -> tuple[Banco, str]:
-    """Devolve o banco e o sufixo dos ids, que é "" se a loja roda num computador só.
+    """Devolve o banco e o sufixo dos ids, que é "" fora de uma sala (veja saga/sala.py).
 
     dados: o valor de --dados, se houver.
     """
@@ -69,7 +69,10 @@ def dizer_o_que_gravou(ids: list[str], so_enviar: bool) -> None:
 
 
 def ler_opcoes(descricao: str) -> Namespace:
-    """Prepara o terminal e devolve as opções. Encerra o programa se uma está errada."""
+    """Prepara a tela e o teclado e devolve as opções.
+
+    Encerra o programa se uma opção ou RABBITMQ_URL está errada, ou se falta o pika.
+    """
     configurar_terminal()
     parser = LinhaDeComando(descricao)
     parser.aceitar_passo()
