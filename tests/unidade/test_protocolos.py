@@ -13,7 +13,7 @@ from comum.veredito import estado_em_json, situacao
 from duas_fases import coordenador
 from programas import compra
 from saga.caixa_de_saida import ServicoDePedidos
-from saga.servico import RESPOSTAS
+from saga.servico import RESPOSTAS, Servico
 from simulacao import loja_2pc, loja_saga
 from simulacao.busca import Falha, Plano
 from simulacao.casos import DE_UM_PEDIDO, DOS_CENARIOS, SALDO_PARA_UM_SO, UM_VAI_E_OUTRO_VOLTA, Caso
@@ -184,6 +184,12 @@ def test_com_a_fila_vazia_pedidos_volta_a_olhar_o_banco_em_20_ms(pedidos):
     fila = Mock(esperar=Mock(return_value=False))
     pedidos.dar_uma_volta(fila)
     fila.esperar.assert_called_once_with(segundos=0.02)
+
+
+def test_com_a_fila_vazia_quem_nao_vigia_um_banco_espera_mais():
+    fila = Mock(esperar=Mock(return_value=False))
+    Servico("estoque", {}, Banco()).dar_uma_volta(fila)
+    fila.esperar.assert_called_once_with(segundos=0.2)
 
 
 def test_pedidos_morto_nao_publica_nada():
