@@ -93,6 +93,8 @@ def ler_opcoes_de_pedidos(descricao: str) -> tuple[Namespace, list[PedidoNovo]]:
     parser.aceitar_modos({"--sem-pedido": "só ouve", "--so-enviar": "só grava o pedido e termina"})
     parser.set_defaults(falha=None)  # Pedidos não tem --falha
     opcoes = parser.ler({"--sem-pedido": parser.opcoes_de_pedido, "--so-enviar": ["--passo"]})
+    if opcoes.arquivo == "-" and opcoes.passo:
+        parser.error("--arquivo - não combina com --passo, porque os dois leem a entrada padrão")
     novos = [] if opcoes.sem_pedido else ler_pedidos(opcoes)
     if not opcoes.so_enviar:
         conferir_o_pika_e_o_endereco()

@@ -6,7 +6,7 @@ import sys
 from argparse import ArgumentParser, ArgumentTypeError, Namespace
 from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from comum.pasta import a_partir_da_raiz
 from comum.pedido import CENARIOS, PedidoNovo, conferir_pedido_novo, novo_pedido
@@ -38,12 +38,9 @@ class LinhaDeComando(ArgumentParser):
 
     def aceitar_pedidos(self) -> None:
         """Acrescenta as opções que `ler_pedidos` entende e as anota em `opcoes_de_pedido`."""
+        anteriores = self._padroes()
         grupo = self.add_argument_group("pedidos")
-
-        def opcao(nome: str, **como: Any) -> None:
-            grupo.add_argument(nome, **como)
-            self.opcoes_de_pedido.append(nome)
-
+        opcao = grupo.add_argument
         opcao("--cenario", choices=list(CENARIOS), help="o padrão é sucesso")
         opcao("--cliente", help="para um pedido seu; o que faltar vem do cenário")
         opcao("--produto")
@@ -52,6 +49,7 @@ class LinhaDeComando(ArgumentParser):
         opcao("--pedidos", metavar="N", type=inteiro(1), help="N vezes o mesmo pedido")
         opcao("--arquivo", metavar="F", help="um pedido JSON em cada linha; - é a entrada padrão")
         opcao("--id", help="o id do pedido; se forem vários, ID-1, ID-2...")
+        self.opcoes_de_pedido = [nome for nome in self._padroes() if nome not in anteriores]
 
     def aceitar_passo(self) -> None:
         """Acrescenta --passo."""
@@ -76,20 +74,25 @@ class LinhaDeComando(ArgumentParser):
         O resultado tem também `a_repassar`, que é {opção de pedido que foi digitada: o valor dela}.
         """
         opcoes = self.parse_args()
-        digitadas = {
-            "--" + nome.replace("_", "-"): valor
-            for nome, valor in vars(opcoes).items()
-            if valor != self.get_default(nome)
-        }
+        valores, padroes = _por_nome(opcoes), self._padroes()
+        digitadas = [nome for nome in valores if valores[nome] != padroes[nome]]
         do_cenario = [nome for nome in self.opcoes_de_pedido if nome not in ("--arquivo", "--id")]
         for opcao, outras in {"--arquivo": do_cenario, **incompativeis}.items():
             for outra in outras:
                 if opcao in digitadas and outra in digitadas:
                     self.error(f"{opcao} não combina com {outra}")
-        opcoes.a_repassar = {
-            nome: valor for nome, valor in digitadas.items() if nome in self.opcoes_de_pedido
-        }
+        de_pedido = [nome for nome in digitadas if nome in self.opcoes_de_pedido]
+        opcoes.a_repassar = {nome: valores[nome] for nome in de_pedido}
         return opcoes
+
+    def _padroes(self) -> dict[str, object]:
+        """Devolve cada opção já acrescentada, com o valor que ela tem quando ninguém a digita."""
+        return _por_nome(self.parse_args([]))
+
+
+def _por_nome(opcoes: Namespace) -> dict[str, object]:
+    """Devolve {o nome de uma opção, como "--sem-pedido": o valor dela}."""
+    return {"--" + nome.replace("_", "-"): valor for nome, valor in vars(opcoes).items()}
 
 
 def palavras_do_pedido(opcoes: Namespace) -> list[str]:
@@ -124,9 +127,8 @@ def ler_pedidos(opcoes: Namespace) -> list[PedidoNovo]:
     if opcoes.arquivo is not None:
         pedidos = _ler_arquivo(opcoes.arquivo)
     else:
-        cenario = CENARIOS[opcoes.cenario or "sucesso"]
+        cenario = CENARIOS[opcoes.cenario or "sucesso"] * (opcoes.pedidos or 1)
         pedidos = [_conferido(_com_as_opcoes(campos, opcoes)) for campos in cenario]
-        pedidos *= opcoes.pedidos or 1
     if opcoes.id is not None:
         for posicao, pedido in enumerate(pedidos):
             id = opcoes.id if len(pedidos) == 1 else f"{opcoes.id}-{posicao + 1}"

@@ -113,6 +113,16 @@ def test_um_cupom_pode_zerar_o_total(maquina, porta, loja):
     assert maquina.sql(f"{loja}/pedidos", "SELECT total FROM pedidos") == [(0,)]
 
 
+@nas_duas_portas
+def test_uma_regra_que_muda_um_pedido_nao_muda_os_outros_iguais_a_ele(maquina, porta, loja):
+    for arquivo in "monolito/pedidos.py", PEDIDOS:
+        laco = 'for item in novo["itens"]:\n'
+        maquina.editar(arquivo, laco, f'{laco}        item["quantidade"] += 1\n')
+    maquina.rodar(f"{porta} --pedidos 3")
+    gravados = maquina.sql(f"{loja}/pedidos", "SELECT itens FROM pedidos")
+    assert [json.loads(itens) for (itens,) in gravados] == [compra(livro=3)["itens"]] * 3
+
+
 def erro_do_argparse(maquina, comando):
     """Devolve a linha que vem depois do `usage`."""
     return maquina.rodar(comando, status=2).splitlines()[-1]
@@ -125,6 +135,7 @@ def erro_do_argparse(maquina, comando):
         (f"{MONOLITO} --recuperar --cliente ana", "--recuperar não combina com --cliente"),
         (f"{MONOLITO} --recuperar --simultaneos 2", "--recuperar não combina com --simultaneos"),
         (f"{LANCADOR} --ate-concluir --falha envio", "--ate-concluir não combina com --falha"),
+        (f"{PEDIDOS} --arquivo - --passo", "--arquivo - não combina com --passo"),
     ],
 )
 def test_uma_opcao_sem_efeito_e_recusada(maquina, comando, erro):

@@ -229,36 +229,45 @@ def test_um_campo_novo_viaja_com_o_pedido(maquina):
     assert "NATAL" in maquina.sql("microsservicos/envio", "SELECT corpo FROM respostas")[0][0]
 
 
-def criar_a_opcao_cupom(maquina, como=""):
-    """Põe --cupom ao lado de --cep. como: os outros argumentos de `add_argument`."""
+def criar_a_opcao(maquina, linha='opcao("--cupom")'):
+    """Põe esta linha ao lado de --cep."""
     cep = 'opcao("--cep")'
-    maquina.editar(OPCOES, cep, f'{cep}; opcao("--cupom", {como})')
+    maquina.editar(OPCOES, cep, f"{cep}; {linha}")
 
 
 @pytest.mark.parametrize(
-    "como, digitado, recebido",
+    "linha, digitado, recebido",
     [
-        ("", "--cupom NATAL", "NATAL"),
-        ("type=int, default=0", "--cupom 10", "10"),
-        ("action='store_true'", "--cupom", "True"),
+        ('opcao("--cupom")', "--cupom NATAL", "NATAL"),
+        ('opcao("--cupom", type=int, default=0)', "--cupom 10", "10"),
+        ('opcao("--cupom", action="store_true")', "--cupom", "True"),
+        ('opcao("-c", "--cupom")', "-c NATAL", "NATAL"),
+        ('self.add_argument("--cupom")', "--cupom NATAL", "NATAL"),
     ],
 )
-def test_uma_opcao_nova_de_pedido_chega_a_pedidos(maquina, como, digitado, recebido):
-    criar_a_opcao_cupom(maquina, como)
+def test_uma_opcao_nova_de_pedido_chega_a_pedidos(maquina, linha, digitado, recebido):
+    criar_a_opcao(maquina, linha)
     cliente = "cliente if opcoes.cliente is None else opcoes.cliente"
     maquina.editar(OPCOES, cliente, "str(opcoes.cupom)")  # para o cupom aparecer no banco
     maquina.iniciar(f"{LANCADOR} {digitado}", ate="Ctrl-C encerra")
     assert maquina.sql("microsservicos/pedidos", "SELECT cliente FROM pedidos") == [(recebido,)]
 
 
+def test_uma_opcao_nova_que_o_lancador_nao_sabe_repassar_e_um_erro(maquina):
+    criar_a_opcao(maquina, 'opcao("--frete_gratis", action="store_true")')
+    tela = maquina.rodar(f"{LANCADOR} --frete_gratis --ate-concluir", status=2)
+    assert "unrecognized arguments: --frete-gratis" in tela
+
+
 @pytest.mark.parametrize("outra", ["--estado", "--arquivo -"])
 def test_uma_opcao_nova_de_pedido_e_recusada_onde_nao_teria_efeito(maquina, outra):
-    criar_a_opcao_cupom(maquina)
+    criar_a_opcao(maquina)
     assert "não combina com --cupom" in maquina.rodar(f"{LANCADOR} {outra} --cupom X", status=2)
 
 
-def test_o_padrao_de_uma_opcao_nova_nao_conta_como_digitado(maquina):
-    criar_a_opcao_cupom(maquina, "type=int, default=0")
+@pytest.mark.parametrize("padrao", ["0", "'0'"])
+def test_o_padrao_de_uma_opcao_nova_nao_conta_como_digitado(maquina, padrao):
+    criar_a_opcao(maquina, f'opcao("--cupom", type=int, default={padrao})')
     assert "dados iniciais restaurados" in maquina.rodar(f"{LANCADOR} --limpar")
 
 
