@@ -10,7 +10,7 @@ from importlib import import_module
 from comum.opcoes import ler_pedidos
 from comum.pasta import Pasta
 from comum.terminal import dizer, sair_com_erro
-from comum.veredito import estado_em_json, julgar, mostrar_pedidos, pendentes
+from comum.veredito import Bancos, estado_em_json, julgar, mostrar_pedidos, pendentes
 from saga import sala
 from saga.ambiente import (
     ARQUIVO_DO_NOME,
@@ -64,6 +64,15 @@ def como_terminar(pasta: Pasta) -> str:
     return pasta.comando("orquestracao.py", "--sem-pedido", "--ate-concluir")
 
 
+def pedidos_recebidos(bancos: Bancos) -> list[str]:
+    """Devolve, em ordem de chegada, os ids dos pedidos cujo pedido.criado Pedidos anotou.
+
+    A causa dessa resposta é o id de um pedido. A das outras é o de um evento, que tem um ":".
+    """
+    consulta = "SELECT causa FROM respostas WHERE causa NOT LIKE '%:%' ORDER BY rowid"
+    return [id for (id,) in bancos["pedidos"].execute(consulta)]
+
+
 class Relatorio:
     """Lembra como a loja estava quando o lançador começou, para mostrar só o que veio depois."""
 
@@ -72,8 +81,7 @@ class Relatorio:
         self.loja = nome_da_loja(pasta)  # cria a pasta, se ela é nova
         with pasta.ler(ESQUEMAS, esperar=True) as bancos:
             self.pendentes_no_comeco = pendentes(bancos)
-            ultimo = bancos["pedidos"].execute("SELECT ifnull(max(rowid), 0) FROM pedidos")
-            (self.ultimo_no_comeco,) = ultimo.fetchone()
+            self.recebidos_no_comeco = len(pedidos_recebidos(bancos))
 
     def mostrar_veredito(self) -> bool:
         """Mostra os pedidos desta execução e o veredito. Devolve True se ele não acha erros.
@@ -83,9 +91,9 @@ class Relatorio:
         if nome_gravado(self.pasta) != self.loja:  # um serviço pode ter criado outra loja ali
             sair_com_erro(f"não há veredito: a loja de {self.pasta.caminho} foi movida ou apagada")
         with self.pasta.ler(ESQUEMAS, esperar=True) as bancos:
-            consulta = "SELECT pedido FROM pedidos WHERE rowid > ? ORDER BY rowid"
-            novos = [id for (id,) in bancos["pedidos"].execute(consulta, (self.ultimo_no_comeco,))]
+            recebidos = pedidos_recebidos(bancos)
+            novos = recebidos[self.recebidos_no_comeco :]
             mostrar_pedidos(bancos, self.pendentes_no_comeco + novos)
-            veredito = julgar(bancos, duvidas={}, podem_esperar=True)
+            veredito = julgar(bancos, duvidas={}, podem_esperar=True, recebidos=recebidos)
         veredito.mostrar()
         return not veredito.erros

@@ -25,7 +25,7 @@ from comum.pedido import Pedido, PedidoNovo, conferir_total, dar_ids, existe
 from comum.terminal import POUCOS, abreviar, configurar_terminal, dizer, num_terminal, sair_com_erro
 from comum.veredito import Bancos, Duvidas, estado_em_json, julgar, mostrar_pedidos
 from duas_fases.coordenador import Participantes, conduzir, em_duvida, recuperar
-from duas_fases.diagrama import Diagrama
+from duas_fases.diagrama import Diagrama, travas_por_extenso
 from duas_fases.falhas import LogComPassos, ParticipanteNaRede, RedeNoTerminal
 from duas_fases.log import Log
 from duas_fases.participante import PROMESSAS, Negocio, Participante
@@ -79,14 +79,15 @@ def atender(pedidos_novos: list[PedidoNovo], pasta: Pasta, opcoes: Namespace) ->
 
     if rede.fora_do_ar:
         dizer(f"{rede.fora_do_ar.capitalize()} está fora do ar desde o começo", "vermelho")
+    recuperados = []
     if not opcoes.sem_recuperar:
         rede.numerar_do_comeco(opcoes.cair_em if opcoes.recuperar else None)
-        recuperar_e_mostrar(bancos, participantes, log)
+        recuperados = recuperar_e_mostrar(bancos, participantes, log)
 
     por_id = dar_ids(bancos["pedidos"], pedidos_novos)
     conduzir_pedidos(por_id, participantes, log, rede, opcoes)
     mostrar_pedidos(bancos, list(por_id))
-    return encerrar(bancos, rede, opcoes)
+    return encerrar(bancos, [*recuperados, *por_id], rede, opcoes)
 
 
 def conduzir_pedidos(
@@ -152,15 +153,22 @@ def duvidas_de(bancos: Bancos) -> Duvidas:
     return {id: [quem.nome for quem in prometeram] for id, prometeram in duvidas.items()}
 
 
+def travas_de_cada_promessa(quem: Participante) -> dict[str, list[str]]:
+    """Devolve {id de um pedido que ele prometeu: o que esse pedido trava, que pode ser nada}."""
+    travas = quem.travas.por_pedido()
+    return travas | {id: [] for id in quem.promessas() if id not in travas}
+
+
 # --- a tela e as opções ---
 
 
-def recuperar_e_mostrar(bancos: Bancos, participantes: Participantes, log: Log) -> None:
-    """Resolve o que outra execução deixou. Mostra o que achou e como cada pedido ficou."""
+def recuperar_e_mostrar(bancos: Bancos, participantes: Participantes, log: Log) -> list[str]:
+    """Resolve o que outra execução deixou e mostra como cada pedido ficou. Devolve os ids deles."""
     ids = list(duvidas_de(bancos))
     dizer(abreviar(f"Recuperação: {', '.join(ids) or 'nada'} em dúvida"))
     recuperar(participantes, log)
     mostrar_pedidos(bancos, ids)
+    return ids
 
 
 def mostrar_progresso(feitos: int, total: int) -> None:
@@ -169,15 +177,19 @@ def mostrar_progresso(feitos: int, total: int) -> None:
         dizer(f"{feitos} de {total} pedidos", fim="\n" if feitos == total else "\r")
 
 
-def encerrar(bancos: Bancos, rede: RedeNoTerminal, opcoes: Namespace) -> int:
-    """Dá o veredito, diz quem ficou em dúvida e o que digitar. Devolve o status de saída."""
+def encerrar(bancos: Bancos, recebidos: list[str], rede: RedeNoTerminal, opcoes: Namespace) -> int:
+    """Dá o veredito, diz quem ficou em dúvida e o que digitar. Devolve o status de saída.
+
+    recebidos: os ids dos pedidos desta execução, com os da recuperação.
+    """
     duvidas = duvidas_de(bancos)
-    veredito = julgar(bancos, duvidas, podem_esperar=bool(opcoes.falha or opcoes.sem_recuperar))
+    podem_esperar = bool(opcoes.falha or opcoes.sem_recuperar)
+    veredito = julgar(bancos, duvidas, podem_esperar, recebidos)
     veredito.mostrar()
     for quem in participantes_de(bancos):
-        for id, travados in quem.travas.por_pedido().items():
-            aviso = f"{quem.nome.capitalize()} está em dúvida sobre {id} e trava"
-            dizer(abreviar(f"{aviso} {', '.join(travados)}"))
+        for id, travados in travas_de_cada_promessa(quem).items():
+            aviso = f"{quem.nome.capitalize()} está em dúvida sobre {id}"
+            dizer(abreviar(f"{aviso} e {travas_por_extenso(travados)}"))
     if rede.fora_do_ar:
         dizer(f"Para {rede.fora_do_ar.capitalize()} voltar: {rede.para_voltar}")
     elif duvidas:
@@ -191,7 +203,7 @@ def encerrar(bancos: Bancos, rede: RedeNoTerminal, opcoes: Namespace) -> int:
 
 def mostrar_em_duvida(bancos: Bancos, log: Log) -> None:
     """Mostra quem prometeu o quê, o que isso trava e o que o log diz. Não resolve nada."""
-    travas = {quem.nome: quem.travas.por_pedido() for quem in participantes_de(bancos)}
+    travas = {quem.nome: travas_de_cada_promessa(quem) for quem in participantes_de(bancos)}
     ids = dict.fromkeys(id for por_pedido in travas.values() for id in por_pedido)
     if not ids:
         dizer("Nada em dúvida")
@@ -199,7 +211,8 @@ def mostrar_em_duvida(bancos: Bancos, log: Log) -> None:
         dizer(f"{id} está em dúvida", "forte")
         for nome, por_pedido in travas.items():
             if id in por_pedido:
-                dizer(f"  █ {nome.capitalize():10} prometeu e trava {', '.join(por_pedido[id])}")
+                rotulo = f"{'█' if por_pedido[id] else ' '} {nome.capitalize():10}"
+                dizer(f"  {rotulo} prometeu e {travas_por_extenso(por_pedido[id])}")
         if not log.caminho.exists():
             dizer("  O log sumiu, então ninguém sabe a decisão")
         else:

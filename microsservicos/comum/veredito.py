@@ -1,14 +1,31 @@
-"""O veredito: o que cada banco guarda de um pedido, e se as invariantes da loja são verdadeiras.
+"""O veredito: se as invariantes da loja são verdadeiras, e o que cada banco guarda de um pedido.
 
-    estoque       inicial = quantidade + o que os pedidos levaram, e cada um levou o que pediu
-    dinheiro      inicial = saldo + o que eles pagaram, cada um o seu total, do seu cliente
-    atomicidade   um pedido que terminou está em todos os bancos ou em nenhum
-    término       todo pedido ficou concluido ou cancelado, e ninguém está em dúvida
+Ele parte do que deveria estar nos bancos, e não só do que acha neles. Isto é o que ele confere:
 
-As duas primeiras também falham se uma quantidade ou um saldo fica abaixo de zero.
+    estoque      inicial = quantidade + o que os pedidos levaram           ESTOQUE_ERRADO
+                 todo produto que um pedido levou está em `produtos`       PRODUTO_SEM_LINHA
+                 nenhuma quantidade fica abaixo de zero                    ESTOQUE_NEGATIVO
+                 cada pedido levou o que pediu                             _partes_erradas
+    dinheiro     inicial = saldo + o que os pedidos pagaram                SALDO_ERRADO
+                 todo cliente que ficou cobrado está em `clientes`         CLIENTE_SEM_LINHA
+                 nenhum saldo fica abaixo de zero                          SALDO_NEGATIVO
+                 nenhum total fica abaixo de zero                          TOTAL_NEGATIVO
+                 cada pedido cobrou o seu total, do seu cliente            _partes_erradas
+    atomicidade  um pedido que terminou tem todas as partes, ou nenhuma    _pedidos_pela_metade
+                 toda parte é de um pedido que está em `pedidos`           _partes_sem_pedido
+                 a parte de Envio é um pacote despachado                   _partes_erradas
+    término      todo pedido que a loja recebeu está em `pedidos`          _pedidos_sem_registro
+                 todo estado é pendente, concluido ou cancelado            _estados_desconhecidos
+                 nenhum pedido ficou pendente ou em dúvida                 pendentes, duvidas
 
-Tudo vem dos bancos, e a loja pode estar rodando. Por isso, lemos sempre o estado de um pedido antes
-das partes dele: se ele já tinha terminado, elas não mudam mais.
+E isto é o que ele não confere:
+
+    as regras da loja, ou seja, se um preço, uma recusa ou um endereço está certo
+    a coluna `inicial`, que ele aceita como está
+    um banco que não está em PARTES, e aí ele avisa e não diz "tudo certo"   _avisos_sobre_partes
+
+A loja pode estar rodando. Por isso, lemos sempre o estado de um pedido antes das partes dele: se
+ele já tinha terminado, elas não mudam mais.
 """
 
 import json
@@ -21,19 +38,22 @@ from operator import itemgetter
 from typing import Any, NamedTuple
 
 from comum.banco import Banco
-from comum.pedido import existe
 from comum.terminal import LARGURA, POUCOS, abreviar, dizer, reais
 
 Bancos = Mapping[str, Banco]  # {nome, como "estoque": o banco dele}
 Duvidas = Mapping[str, list[str]]  # no 2PC, {id de um pedido: quem ainda tem uma promessa dele}
+Pedidos = list[sqlite3.Row]  # as linhas da tabela `pedidos`
+Guardado = dict[str, str]  # {id de um pedido: a parte dele num banco, como "2 livros"}
+Erro = tuple[str, str]  # a invariante que falhou, e onde
+ErroNaParte = tuple[str, str, str]  # a invariante, o id do pedido e o resto da frase
 
 
 class Parte(NamedTuple):
     """Onde um banco guarda a sua parte de um pedido, e como dizer cada linha dessa tabela."""
 
     tabela: str  # tem a coluna `pedido`
-    por_extenso: Callable[[Any], str]  # recebe a linha, que se lê como um dicionário
-    parte_certa: Callable[[Any], str] | None = None  # recebe a linha de `pedidos`
+    por_extenso: Callable[[Any], str | float]  # recebe a linha, que se lê como um dicionário
+    parte_certa: Callable[[Any], str | float] | None = None  # recebe a linha de `pedidos`
     invariante: str = "atomicidade"  # a que falha se a parte não é a certa
 
 
@@ -64,28 +84,37 @@ PARTES = {  # um serviço novo entra no veredito com uma linha aqui
     "pagamentos": Parte("cobrancas", cobranca, parte_certa=cobranca, invariante="dinheiro"),
     "envio": Parte("envios", pacote, parte_certa=lambda pedido: "um pacote"),
 }
+TABELAS_DOS_PROTOCOLOS = {"promessas", "travas", "respostas"}  # não são a parte de ninguém
 
-# Cada consulta acha as contas que não fecham: o nome, o que saiu dela e o que os pedidos têm.
+# Numa loja certa, nenhuma destas consultas acha uma linha.
 ESTOQUE_ERRADO = """
-    SELECT produto, inicial - p.quantidade AS saiu, ifnull(sum(r.quantidade), 0) AS nos_pedidos
-      FROM produtos p LEFT JOIN reservas r USING (produto)
-     GROUP BY produto HAVING saiu <> nos_pedidos"""
-SALDO_ERRADO = """
-    SELECT cliente, inicial - saldo AS saiu, ifnull(sum(total), 0) AS nos_pedidos
-      FROM clientes LEFT JOIN cobrancas USING (cliente)
-     GROUP BY cliente HAVING saiu <> nos_pedidos"""
+    SELECT p.produto, p.inicial - p.quantidade AS saiu, ifnull(sum(r.quantidade), 0) AS nos_pedidos
+      FROM produtos p LEFT JOIN reservas r ON p.produto = r.produto
+     GROUP BY p.produto HAVING saiu <> nos_pedidos"""
+PRODUTO_SEM_LINHA = """
+    SELECT r.pedido, r.produto FROM reservas r
+     WHERE NOT EXISTS (SELECT 1 FROM produtos p WHERE p.produto = r.produto)"""
 ESTOQUE_NEGATIVO = "SELECT produto, quantidade FROM produtos WHERE quantidade < 0"
+SALDO_ERRADO = """
+    SELECT c.cliente, c.inicial - c.saldo AS saiu, ifnull(sum(cob.total), 0) AS nos_pedidos
+      FROM clientes c LEFT JOIN cobrancas cob ON c.cliente = cob.cliente
+     GROUP BY c.cliente HAVING saiu <> nos_pedidos"""
+CLIENTE_SEM_LINHA = """
+    SELECT cob.pedido, cob.cliente FROM cobrancas cob
+     WHERE cob.total > 0 AND NOT EXISTS (SELECT 1 FROM clientes c WHERE c.cliente = cob.cliente)"""
 SALDO_NEGATIVO = "SELECT cliente, saldo FROM clientes WHERE saldo < 0"
+TOTAL_NEGATIVO = "SELECT pedido, total FROM pedidos WHERE total < 0"
 
 
 class Veredito(NamedTuple):
-    """O que `julgar` achou. Com as duas listas vazias, está tudo certo."""
+    """O que `julgar` achou. Com as três listas vazias, está tudo certo."""
 
-    erros: list[tuple[str, str]]  # a invariante que falhou, e onde
+    erros: list[Erro]
     esperando: list[str]  # os ids dos pedidos pendentes ou em dúvida
+    avisos: list[str]  # uma frase para cada banco que não foi conferido
 
     def linhas(self) -> list[str]:
-        """Devolve o veredito por extenso, com até três erros."""
+        """Devolve o veredito por extenso, com até três erros e sem os avisos."""
         if self.erros:
             linhas = [f"Veredito: {nome} FALHA: {erro}" for nome, erro in self.erros[:3]]
             if outros := [nome for nome, _ in self.erros[3:]]:
@@ -96,61 +125,142 @@ class Veredito(NamedTuple):
             return [f"Veredito: até aqui, nenhum erro, mas {quantos} pedidos ainda esperam"]
         if self.esperando:
             return ["Veredito: até aqui, nenhum erro, mas um pedido ainda espera"]
+        if self.avisos:
+            return ["Veredito: nenhum erro no que conferi. Veja PARTES, em comum/veredito.py"]
         return ["Veredito: estoque, dinheiro, atomicidade, término: tudo certo"]
 
     def mostrar(self) -> None:
-        """Escreve o veredito na tela."""
-        cor = "vermelho" if self.erros else "forte" if self.esperando else "verde"
-        dizer("\n".join(map(abreviar, self.linhas())), cor)
+        """Escreve na tela o veredito e, abaixo dele, os avisos."""
+        cor = "vermelho" if self.erros else "forte" if self.esperando or self.avisos else "verde"
+        dizer("\n".join(map(abreviar, self.linhas() + self.avisos)), cor)
 
 
-def julgar(bancos: Bancos, duvidas: Duvidas, podem_esperar: bool) -> Veredito:
-    """Confere as invariantes. podem_esperar: se um pedido pendente ou em dúvida é aceitável."""
+def julgar(
+    bancos: Bancos, duvidas: Duvidas, podem_esperar: bool, recebidos: Iterable[str] = ()
+) -> Veredito:
+    """Confere as invariantes. podem_esperar: se um pedido pendente ou em dúvida é aceitável.
+
+    recebidos: os ids dos pedidos que a loja recebeu, e que por isso têm de estar em `pedidos`.
+    """
     esperando = dict.fromkeys(duvidas, "em dúvida") | dict.fromkeys(pendentes(bancos), "pendente")
-    erros = [*_estados_desconhecidos(bancos), *_erros_nas_contas(bancos)]
+    pedidos = _linhas(bancos["pedidos"], "SELECT * FROM pedidos").fetchall()
+    erros = [
+        *_pedidos_sem_registro(pedidos, recebidos),
+        *_estados_desconhecidos(pedidos),
+        *_erros_no_estoque(bancos),
+        *_erros_no_dinheiro(bancos),
+    ]
     for nome in PARTES:
         if nome in bancos:
-            erros += _erros_na_parte(bancos, nome, duvidas)
+            erros += _erros_na_parte(bancos, nome, pedidos, duvidas)
     if not podem_esperar:
         erros += [("término", f"{id} continua {como}") for id, como in esperando.items()]
-    return Veredito(erros, list(esperando))
+    return Veredito(erros, list(esperando), list(_avisos_sobre_partes(bancos)))
 
 
-def _estados_desconhecidos(bancos: Bancos) -> Iterator[tuple[str, str]]:
+# --- estoque e dinheiro ---
+
+
+def _erros_no_estoque(bancos: Bancos) -> Iterator[Erro]:
+    for produto, saiu, reservado in bancos["estoque"].execute(ESTOQUE_ERRADO):
+        yield "estoque", f"{produto}: saíram {saiu}, e os pedidos têm {reservado}"
+    for id, produto in bancos["estoque"].execute(PRODUTO_SEM_LINHA):
+        yield "estoque", f"{id} levou {produto}, que não está em produtos"
+    for produto, quantidade in bancos["estoque"].execute(ESTOQUE_NEGATIVO):
+        yield "estoque", f"{produto}: a quantidade é {quantidade}, abaixo de zero"
+
+
+def _erros_no_dinheiro(bancos: Bancos) -> Iterator[Erro]:
+    for cliente, saiu, cobrado in bancos["pagamentos"].execute(SALDO_ERRADO):
+        yield "dinheiro", f"{cliente}: saíram {reais(saiu)}, e os pedidos têm {reais(cobrado)}"
+    for id, cliente in bancos["pagamentos"].execute(CLIENTE_SEM_LINHA):
+        yield "dinheiro", f"{id} cobrou de {cliente}, que não está em clientes"
+    for cliente, saldo in bancos["pagamentos"].execute(SALDO_NEGATIVO):
+        yield "dinheiro", f"{cliente}: o saldo é -{reais(-saldo)}, abaixo de zero"
+    for id, total in bancos["pedidos"].execute(TOTAL_NEGATIVO):
+        yield "dinheiro", f"{id}: o total é -{reais(-total)}, abaixo de zero"
+
+
+# --- as partes de cada pedido ---
+
+
+def _erros_na_parte(
+    bancos: Bancos, nome: str, pedidos: Pedidos, duvidas: Duvidas
+) -> Iterator[Erro]:
+    """Compara cada pedido com o que o banco `nome` guarda dele."""
+    guardado = _guardado(bancos, nome)
+    for invariante, id, frase in [
+        *_pedidos_pela_metade(nome, pedidos, guardado),
+        *_partes_erradas(nome, pedidos, guardado),
+        *_partes_sem_pedido(nome, bancos["pedidos"], guardado),
+    ]:
+        # Quem ainda tem a promessa vai cumpri-la ou desfazê-la quando souber a decisão.
+        if not (invariante == "atomicidade" and nome in duvidas.get(id, [])):
+            yield invariante, f"{id} {frase}"
+
+
+def _pedidos_pela_metade(nome: str, pedidos: Pedidos, guardado: Guardado) -> Iterator[ErroNaParte]:
+    for pedido in pedidos:
+        id, estado = pedido["pedido"], pedido["estado"]
+        if estado == "concluido" and id not in guardado:
+            yield "atomicidade", id, f"foi concluído, e {nome.capitalize()} não tem nada"
+        if estado == "cancelado" and id in guardado:
+            yield "atomicidade", id, f"foi cancelado, e {nome.capitalize()} tem {guardado[id]}"
+
+
+def _partes_erradas(nome: str, pedidos: Pedidos, guardado: Guardado) -> Iterator[ErroNaParte]:
+    _, _, parte_certa, invariante = PARTES[nome]
+    for pedido in pedidos:
+        id = pedido["pedido"]
+        if parte_certa and id in guardado and guardado[id] != str(parte_certa(pedido)):
+            yield invariante, id, f"deveria ter {parte_certa(pedido)}, e tem {guardado[id]}"
+
+
+def _partes_sem_pedido(nome: str, de_pedidos: Banco, guardado: Guardado) -> Iterator[ErroNaParte]:
+    """Lê os ids outra vez, porque um pedido pode ter chegado depois da primeira leitura."""
+    ids = {id for (id,) in de_pedidos.execute("SELECT pedido FROM pedidos")}
+    for id in guardado:
+        if id not in ids:
+            yield "atomicidade", id, f"está em {nome.capitalize()}, e não em Pedidos"
+
+
+def _avisos_sobre_partes(bancos: Bancos) -> Iterator[str]:
+    """Compara PARTES com os bancos. Pedidos e quem só tem tabelas do protocolo não têm parte."""
+    consulta = "SELECT name FROM sqlite_master WHERE type = 'table'"
+    for nome, banco in bancos.items():
+        tabelas = {tabela for (tabela,) in banco.execute(consulta)} - TABELAS_DOS_PROTOCOLOS
+        if tabelas and nome != "pedidos" and nome not in PARTES:
+            yield f"Não conferi {nome.capitalize()}, porque falta {nome!r} em PARTES"
+    for nome in PARTES:
+        if nome not in bancos:
+            yield f"Não conferi {nome!r}, de PARTES, porque esta loja não tem esse banco"
+
+
+# --- término ---
+
+
+def _pedidos_sem_registro(pedidos: Pedidos, recebidos: Iterable[str]) -> Iterator[Erro]:
+    registrados = {pedido["pedido"] for pedido in pedidos}
+    for id in recebidos:
+        if id not in registrados:
+            yield "término", f"{id} foi recebido, e não está em pedidos"
+
+
+def _estados_desconhecidos(pedidos: Pedidos) -> Iterator[Erro]:
     """Sem conhecer o estado de um pedido, não há como dizer o que os bancos deveriam ter dele."""
-    for id, estado in bancos["pedidos"].execute("SELECT pedido, estado FROM pedidos"):
+    for pedido in pedidos:
+        id, estado = pedido["pedido"], pedido["estado"]
         if estado not in ("pendente", "concluido", "cancelado"):
             yield "término", f"{id} ficou {estado!r}, e não concluido nem cancelado"
 
 
-def _erros_nas_contas(bancos: Bancos) -> Iterator[tuple[str, str]]:
-    for produto, saiu, reservado in bancos["estoque"].execute(ESTOQUE_ERRADO):
-        yield "estoque", f"{produto}: saíram {saiu}, e os pedidos têm {reservado}"
-    for cliente, saiu, cobrado in bancos["pagamentos"].execute(SALDO_ERRADO):
-        yield "dinheiro", f"{cliente}: saíram {reais(saiu)}, e os pedidos têm {reais(cobrado)}"
-    for produto, quantidade in bancos["estoque"].execute(ESTOQUE_NEGATIVO):
-        yield "estoque", f"{produto}: a quantidade é {quantidade}, abaixo de zero"
-    for cliente, saldo in bancos["pagamentos"].execute(SALDO_NEGATIVO):
-        yield "dinheiro", f"{cliente}: o saldo é -{reais(-saldo)}, abaixo de zero"
+def pendentes(bancos: Bancos) -> list[str]:
+    """Devolve os ids dos pedidos que ainda não terminaram."""
+    consulta = "SELECT pedido FROM pedidos WHERE estado = 'pendente'"
+    return [id for (id,) in bancos["pedidos"].execute(consulta)]
 
 
-def _erros_na_parte(bancos: Bancos, nome: str, duvidas: Duvidas) -> Iterator[tuple[str, str]]:
-    """Compara cada pedido com o que o banco `nome` guarda dele."""
-    pedidos = _linhas(bancos["pedidos"], "SELECT * FROM pedidos")  # a leitura é deste instante
-    guardado = _guardado(bancos, nome)
-    _, _, parte_certa, invariante = PARTES[nome]
-    for pedido in pedidos:
-        id, estado = pedido["pedido"], pedido["estado"]
-        parte = guardado.pop(id, "")
-        if estado == "concluido" and not parte and nome not in duvidas.get(id, []):
-            yield "atomicidade", f"{id} foi concluído, e {nome.capitalize()} não tem nada"
-        if estado == "cancelado" and parte:
-            yield "atomicidade", f"{id} foi cancelado, e {nome.capitalize()} tem {parte}"
-        elif parte and parte_certa and parte != parte_certa(pedido):
-            yield invariante, f"{id} deveria ter {parte_certa(pedido)}, e tem {parte}"
-    for id in guardado:
-        if not existe(bancos["pedidos"], id):  # se existe, chegou depois da leitura
-            yield "atomicidade", f"{id} está em {nome.capitalize()}, e não em Pedidos"
+# --- ler e mostrar o que os bancos guardam ---
 
 
 def partes_de(bancos: Bancos, id: str) -> dict[str, str]:
@@ -166,7 +276,7 @@ def partes_de(bancos: Bancos, id: str) -> dict[str, str]:
     return partes
 
 
-def _guardado(bancos: Bancos, nome: str, so_de: str = "") -> dict[str, str]:
+def _guardado(bancos: Bancos, nome: str, so_de: str = "") -> Guardado:
     """Devolve {id: o que o banco `nome` guarda}, de todos os pedidos ou só de um."""
     tabela, por_extenso, _, _ = PARTES[nome]
     consulta = f"SELECT * FROM {tabela} {'WHERE pedido = :id' if so_de else ''} ORDER BY pedido"
@@ -177,8 +287,8 @@ def _guardado(bancos: Bancos, nome: str, so_de: str = "") -> dict[str, str]:
     }
 
 
-def _juntar(textos: Iterable[str]) -> str:
-    vezes = sorted(Counter(textos).items())
+def _juntar(textos: Iterable[str | float]) -> str:
+    vezes = sorted(Counter(map(str, textos)).items())
     return ", ".join(texto if n == 1 else f"{texto} ({n} vezes)" for texto, n in vezes)
 
 
@@ -186,12 +296,6 @@ def _linhas(banco: Banco, consulta: str, **valores: str) -> sqlite3.Cursor:
     cursor = banco.cursor()
     cursor.row_factory = sqlite3.Row
     return cursor.execute(consulta, valores)
-
-
-def pendentes(bancos: Bancos) -> list[str]:
-    """Devolve os ids dos pedidos que ainda não terminaram."""
-    consulta = "SELECT pedido FROM pedidos WHERE estado = 'pendente'"
-    return [id for (id,) in bancos["pedidos"].execute(consulta)]
 
 
 def situacao(bancos: Bancos, id: str) -> str:

@@ -7,7 +7,7 @@ COORDENADOR = "coordenador"  # o nome da primeira raia
 
 
 class Diagrama:
-    """Uma raia para cada participante. `█` marca quem prometeu e ainda não cumpriu nem desfez."""
+    """Uma raia para cada participante. `█` marca quem prometeu e ainda segura alguma trava."""
 
     def __init__(self, participantes: list[Participante]):
         self.participantes = participantes
@@ -27,3 +27,8 @@ class Diagrama:
         if anterior == passo.pedido or (anterior and self.pedidos_juntos):
             return linha
         return f"{self.raias.cabecalho()}\n{linha}"
+
+
+def travas_por_extenso(recursos: list[str]) -> str:
+    """Diz o que uma promessa trava, como "trava caneca, livro"."""
+    return f"trava {', '.join(recursos)}" if recursos else "não trava nada"

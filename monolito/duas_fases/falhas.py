@@ -16,7 +16,7 @@ from comum.opcoes import QuemCai
 from comum.pedido import Pedido
 from comum.raias import Passo, Tipo, passo_de_queda
 from comum.terminal import dizer, morrer, perguntar, sair_com_erro
-from duas_fases.diagrama import COORDENADOR, Diagrama
+from duas_fases.diagrama import COORDENADOR, Diagrama, travas_por_extenso
 from duas_fases.log import Log
 from duas_fases.participante import Participante, Recusa, SemResposta
 from duas_fases.revezamento import Revezamento
@@ -86,7 +86,7 @@ class ParticipanteNaRede(Participante):
         except Recusa as recusa:
             self._votar(id, "recusa", "NÃO", str(recusa))
             raise
-        self._votar(id, "sim", "SIM", f"trava {', '.join(self.negocio.o_que_trava(pedido))}")
+        self._votar(id, "sim", "SIM", travas_por_extenso(self.negocio.o_que_trava(pedido)))
 
     def confirmar(self, id: str) -> None:
         """Leva o aviso e traz o `feito`, que os livros chamam de ack."""

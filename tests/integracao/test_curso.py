@@ -218,8 +218,9 @@ def test_um_exercicio_passa_com_o_gabarito(maquina, exercicio):
 @pytest.mark.parametrize("exercicio", ["fidelidade", "orquestrador"])
 def test_um_quinto_servico_entra_na_loja(maquina, rabbitmq, exercicio):
     aplicar_gabarito(maquina, exercicio)
-    maquina.rodar(f"{MONOLITO} --cenario todos")
-    assert exercicio.capitalize() in maquina.rodar(f"{LANCADOR} --cenario todos --ate-concluir")
+    assert "tudo certo" in maquina.rodar(f"{MONOLITO} --cenario todos")
+    tela = maquina.rodar(f"{LANCADOR} --cenario todos --ate-concluir")
+    exigir_nesta_ordem(tela, exercicio.capitalize(), "tudo certo")
     assert maquina.rodar(f"{LANCADOR} --estado") == maquina.rodar(f"{MONOLITO} --estado")
 
 

@@ -2,7 +2,12 @@
 
 import pytest
 
-from comum.veredito import julgar, partes_de
+from app import ESQUEMAS
+from comum.banco import Banco
+from comum.veredito import PARTES, Parte, julgar, partes_de
+from duas_fases.participante import PROMESSAS
+from duas_fases.travas import TRAVAS
+from saga.servico import RESPOSTAS
 from simulacao.busca import Plano
 from simulacao.casos import DE_UM_PEDIDO
 from simulacao.loja_2pc import CODIGO_REAL, Loja2PC
@@ -89,3 +94,134 @@ def test_uma_promessa_so_conta_como_a_parte_de_quem_a_fez(bancos, em_duvida, dit
 def test_enquanto_algum_pedido_espera_nao_esta_tudo_certo(bancos, ids, podem_esperar, dito):
     veredito = "\n".join(julgar(bancos, dict.fromkeys(ids, ["envio"]), podem_esperar).linhas())
     assert dito in veredito and "tudo certo" not in veredito
+
+
+# --- o que deveria estar nos bancos ---
+
+
+@pytest.mark.parametrize(
+    "banco, sql, erro",
+    [
+        ("estoque", "DELETE FROM produtos", "estoque FALHA: p-1 levou livro"),
+        ("pagamentos", "DELETE FROM clientes", "dinheiro FALHA: p-1 cobrou de ana"),
+    ],
+)
+def test_um_nome_sem_linha_reprova_com_o_pedido_e_o_nome(bancos, banco, sql, erro):
+    bancos[banco].execute(sql)
+    (linha,) = julgar(bancos, duvidas={}, podem_esperar=False).linhas()
+    assert erro in linha
+
+
+def test_um_cliente_sem_linha_pode_levar_um_pedido_de_graca(bancos):
+    bancos["pedidos"].execute("UPDATE pedidos SET total = 0")
+    bancos["pagamentos"].executescript("UPDATE lancamentos SET total = 0; DELETE FROM clientes")
+    assert julgar(bancos, duvidas={}, podem_esperar=False).erros == []
+
+
+def refazer(bancos, nome, antes, depois):
+    """Troca um trecho do SQL deste banco, como um aluno faria, e mantém as linhas dele."""
+    assert ESQUEMAS[nome].count(antes) == 1
+    novo = Banco()
+    novo.executescript(ESQUEMAS[nome].replace(antes, depois))
+    for comando in bancos[nome].iterdump():
+        if comando.startswith("INSERT"):
+            novo.execute(comando.replace("INSERT", "REPLACE", 1))
+    bancos[nome] = novo
+
+
+@pytest.mark.parametrize(
+    "banco, tabela, coluna",
+    [("estoque", "produtos", "produto"), ("pagamentos", "clientes", "cliente")],
+)
+def test_um_nome_e_comparado_como_a_tabela_dele_manda(bancos, banco, tabela, coluna):
+    chave = f"{coluna} TEXT PRIMARY KEY"
+    refazer(bancos, banco, chave, f"{chave} COLLATE NOCASE")
+    bancos[banco].execute(f"UPDATE {tabela} SET {coluna} = upper({coluna})")
+    assert julgar(bancos, duvidas={}, podem_esperar=False).erros == []
+
+
+@pytest.mark.parametrize(
+    "banco, coluna",
+    [("pagamentos", "clientes ADD total"), ("estoque", "produtos ADD pedido")],
+)
+def test_uma_coluna_nova_com_um_nome_que_ja_existe_nao_atrapalha(bancos, banco, coluna):
+    bancos[banco].execute(f"ALTER TABLE {coluna}")
+    assert julgar(bancos, duvidas={}, podem_esperar=False).erros == []
+
+
+@pytest.mark.parametrize("podem_esperar", [True, False])
+def test_um_pedido_recebido_que_nao_esta_em_pedidos_reprova(bancos, podem_esperar):
+    (linha,) = julgar(bancos, {}, podem_esperar, recebidos=["p-1", "p-2"]).linhas()
+    assert "término FALHA: p-2" in linha
+
+
+def test_um_pedido_que_chega_no_meio_do_veredito_nao_e_um_erro(bancos, monkeypatch):
+    def chega_outro(reserva):  # o veredito já leu Pedidos, e ainda vai ler Envio
+        bancos["pedidos"].execute("INSERT INTO pedidos VALUES ('p-2', '', 0, 'pendente', '', '')")
+        bancos["envio"].execute("INSERT INTO envios VALUES ('p-2', '', 'despachado')")
+        return "2 livros"
+
+    monkeypatch.setitem(PARTES, "estoque", PARTES["estoque"]._replace(por_extenso=chega_outro))
+    assert julgar(bancos, duvidas={}, podem_esperar=True).erros == []
+
+
+# --- quem ainda tem uma promessa ---
+
+
+@pytest.mark.parametrize(
+    "banco, sql",
+    [
+        pytest.param("pedidos", "UPDATE pedidos SET estado = 'cancelado'", id="falta-desfazer"),
+        pytest.param("envio", "UPDATE envios SET situacao = 'separado'", id="falta-cumprir"),
+        pytest.param("pedidos", "DELETE FROM pedidos", id="pedidos-nao-foi-consultado"),
+    ],
+)
+def test_quem_esta_em_duvida_nao_reprova_a_atomicidade(bancos, banco, sql):
+    bancos[banco].execute(sql)
+    assert julgar(bancos, {"p-1": list(PARTES)}, podem_esperar=True).erros == []
+
+
+def test_quem_esta_em_duvida_ainda_reprova_o_estoque(bancos):
+    bancos["estoque"].executescript(SETE_LIVROS)
+    bancos["pedidos"].execute("UPDATE pedidos SET estado = 'cancelado'")
+    (linha,) = julgar(bancos, {"p-1": list(PARTES)}, podem_esperar=True).linhas()
+    assert "estoque FALHA: p-1 deveria ter 2 livros" in linha
+
+
+# --- um quinto banco ---
+
+
+@pytest.fixture
+def com_pontos(bancos):
+    """Os mesmos bancos, e o de Fidelidade, em que p-1 deu 0 pontos."""
+    pontos = Banco()
+    pontos.executescript("CREATE TABLE pontos (pedido, n); INSERT INTO pontos VALUES ('p-1', 0)")
+    return bancos | {"fidelidade": pontos}
+
+
+def test_a_funcao_de_uma_parte_pode_devolver_um_numero(com_pontos, monkeypatch):
+    parte = Parte("pontos", lambda linha: linha["n"], parte_certa=lambda pedido: 0)
+    monkeypatch.setitem(PARTES, "fidelidade", parte)
+    assert "tudo certo" in julgar(com_pontos, duvidas={}, podem_esperar=False).linhas()[0]
+
+
+@pytest.mark.parametrize("por_extenso", [0, "", None])
+def test_uma_linha_de_um_pedido_cancelado_reprova_diga_a_funcao_o_que_disser(
+    com_pontos, monkeypatch, por_extenso
+):
+    monkeypatch.setitem(PARTES, "fidelidade", Parte("pontos", lambda linha: por_extenso))
+    com_pontos["pedidos"].execute("UPDATE pedidos SET estado = 'cancelado'")
+    erros = julgar(com_pontos, duvidas={}, podem_esperar=False).erros
+    assert ("atomicidade", f"p-1 foi cancelado, e Fidelidade tem {por_extenso}") in erros
+
+
+def test_quem_nao_foi_conferido_e_dito_tambem_enquanto_um_pedido_espera(com_pontos, capsys):
+    julgar(com_pontos, {"p-1": ["envio"]}, podem_esperar=True).mostrar()
+    veredito, aviso = capsys.readouterr().out.splitlines()
+    assert "até aqui" in veredito and "Não conferi Fidelidade" in aviso
+
+
+def test_um_banco_que_so_tem_as_tabelas_do_protocolo_nao_precisa_de_uma_parte(bancos):
+    bancos["orquestrador"] = Banco()
+    bancos["orquestrador"].executescript(RESPOSTAS + PROMESSAS + TRAVAS)
+    assert "tudo certo" in julgar(bancos, duvidas={}, podem_esperar=False).linhas()[0]
