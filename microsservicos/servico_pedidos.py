@@ -74,4 +74,4 @@ if __name__ == "__main__":
     ids = servico.gravar(novos, sufixo)  # chama `criar` para cada pedido
     principal.dizer_o_que_gravou(ids, opcoes.so_enviar)
     if not opcoes.so_enviar:
-        principal.publicar_e_ouvir(servico, opcoes)  # o pedido.criado só é publicado aqui
+        principal.publicar_e_ouvir(servico, opcoes)  # ali, `abrir_sagas` publica o pedido.criado

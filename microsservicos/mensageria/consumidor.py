@@ -29,7 +29,7 @@ def servir(servico: Servico, nome_da_loja: str, interferencia: Interferencia) ->
                     fila = FilaComFalhas(fila, fila.diagrama, servico, interferencia)
                 servico.recuperar()
                 while True:
-                    servico.dar_uma_volta(fila)
+                    servico.dar_uma_volta(fila)  # o de Pedidos está em saga/caixa_de_saida.py
         except SemConexao as erro:  # o que estava sem ack volta para a fila
             espera.avisar(str(erro))
         time.sleep(0.5)

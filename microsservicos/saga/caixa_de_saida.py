@@ -48,15 +48,11 @@ class ServicoDePedidos(Servico):
             SELECT pedidos.rowid, respostas.evento, respostas.corpo
               FROM pedidos JOIN respostas ON respostas.causa = pedidos.pedido
              WHERE pedidos.rowid > ? AND pedidos.estado = 'pendente' ORDER BY pedidos.rowid"""
-        eventos = []
-        for rowid, id_do_evento, corpo in self.banco.execute(consulta, (self.ultimo_aberto,)):
-            eventos.append(Evento(id_do_evento, corpo))
-            self.ultimo_aberto = rowid
-
-        # Avançar `ultimo_aberto` antes de publicar não perde nenhum pedido. Se a publicação falha
-        # ou o programa morre, a próxima conexão começa por `recuperar`, que o zera.
+        linhas = self.banco.execute(consulta, (self.ultimo_aberto,)).fetchall()
+        eventos = [Evento(id_do_evento, corpo) for _, id_do_evento, corpo in linhas]
         if eventos:
             fila.publicar(eventos)
+            self.ultimo_aberto = max(rowid for rowid, _, _ in linhas)
 
     def dar_uma_volta(self, fila: FilaDeEventos) -> None:
         """Abre as sagas novas e trata a fila, como os outros serviços."""

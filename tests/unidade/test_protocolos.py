@@ -172,6 +172,12 @@ def test_na_mesma_conexao_pedidos_abre_cada_saga_uma_vez_so(pedidos):
     assert publicados_numa_volta(pedidos) == ["p-4:pedido.criado"]
 
 
+def test_uma_saga_so_conta_como_aberta_depois_de_publicada(pedidos):
+    with pytest.raises(ConnectionError):
+        pedidos.abrir_sagas(Mock(publicar=Mock(side_effect=ConnectionError)))
+    assert len(publicados_numa_volta(pedidos)) == 3
+
+
 def test_ao_conectar_pedidos_so_abre_de_novo_a_saga_dos_pendentes(pedidos):
     publicados_numa_volta(pedidos)
     servico_pedidos.concluir(pedidos.banco, pedidos.anotada("p-1").pedido)
