@@ -8,7 +8,6 @@ duas_fases/coordenador.py.
 import sys
 from argparse import Namespace
 from contextlib import closing
-from itertools import count
 from pathlib import Path
 
 # De microsservicos/, o monolito só usa o pacote comum/.
@@ -22,13 +21,13 @@ from comum.banco import Banco
 from comum.opcoes import LinhaDeComando, inteiro, ler_pedidos
 from comum.pasta import Pasta
 from comum.pedido import Pedido, PedidoNovo, conferir_total, dar_ids, existe
-from comum.terminal import POUCOS, abreviar, configurar_terminal, dizer, num_terminal, sair_com_erro
+from comum.terminal import POUCOS, abreviar, configurar_terminal, dizer, sair_com_erro
 from comum.veredito import Bancos, Duvidas, estado_em_json, julgar, mostrar_pedidos
 from duas_fases.coordenador import Participantes, conduzir, em_duvida, recuperar
-from duas_fases.diagrama import Diagrama, travas_por_extenso
-from duas_fases.falhas import LogComPassos, ParticipanteNaRede, RedeNoTerminal
+from duas_fases.diagrama import Diagrama, Progresso, travas_por_extenso
 from duas_fases.log import Log
 from duas_fases.participante import PROMESSAS, Negocio, Participante
+from duas_fases.rede import LogComPassos, ParticipanteNaRede, RedeNoTerminal
 from duas_fases.revezamento import Revezamento
 from duas_fases.travas import TRAVAS
 
@@ -68,49 +67,66 @@ def main() -> int:
 
 def atender(pedidos_novos: list[PedidoNovo], pasta: Pasta, opcoes: Namespace) -> int:
     """Recupera, conduz os pedidos e dá o veredito. Devolve 1 se uma invariante falhou, ou 0."""
-    bancos = {nome: pasta.abrir(f"{nome}.db", sql) for nome, sql in ESQUEMAS.items()}
 
-    # O coordenador só fala com os participantes pela rede, onde eles podem cair.
-    diagrama = Diagrama(participantes_de(bancos))
-    rede = RedeNoTerminal(opcoes, diagrama, pasta.comando(PROGRAMA, "--recuperar"))
-    participantes = [ParticipanteNaRede(quem, rede) for quem in participantes_de(bancos)]
+    # 1. Abrir os bancos e o log. A rede desenha cada mensagem e a entrega ao participante.
+    bancos = {nome: pasta.abrir(f"{nome}.db", sql) for nome, sql in ESQUEMAS.items()}
+    fora_da_rede = participantes_de(bancos)
+    rede = RedeNoTerminal(opcoes, Diagrama(fora_da_rede), pasta.comando(PROGRAMA, "--recuperar"))
+    participantes = [ParticipanteNaRede(quem, rede) for quem in fora_da_rede]
     log = LogComPassos(pasta.caminho / LOG, rede)
     log.abrir()
-
     if rede.fora_do_ar:
         dizer(f"{rede.fora_do_ar.capitalize()} está fora do ar desde o começo", "vermelho")
+
+    # 2. Recuperar os pedidos que outra execução deixou em dúvida.
     recuperados = []
     if not opcoes.sem_recuperar:
         rede.numerar_do_comeco(opcoes.cair_em if opcoes.recuperar else None)
         recuperados = recuperar_e_mostrar(bancos, participantes, log)
 
-    por_id = dar_ids(bancos["pedidos"], pedidos_novos)
-    conduzir_pedidos(por_id, participantes, log, rede, opcoes)
-    mostrar_pedidos(bancos, list(por_id))
-    return encerrar(bancos, [*recuperados, *por_id], rede, opcoes)
+    # 3. Conduzir os pedidos novos.
+    a_conduzir = criar_pedidos(bancos["pedidos"], pedidos_novos)
+    progresso = comecar_o_desenho(rede, len(a_conduzir), opcoes)
+    if opcoes.simultaneos == 1:
+        for pedido in a_conduzir:
+            conduzir(pedido, participantes, log)
+            progresso.mais_um()
+    else:
+        conduzir_ao_mesmo_tempo(a_conduzir, participantes, log, progresso, rede, opcoes.simultaneos)
+
+    # 4. Mostrar como cada pedido ficou, e o veredito.
+    conduzidos = [pedido["id"] for pedido in a_conduzir]
+    mostrar_pedidos(bancos, conduzidos)
+    return encerrar(bancos, recuperados + conduzidos, rede, opcoes)
 
 
-def conduzir_pedidos(
-    por_id: dict[str, PedidoNovo],
+def criar_pedidos(banco: Banco, pedidos_novos: list[PedidoNovo]) -> list[Pedido]:
+    """Dá a cada pedido um id e um total, sem gravar nada. banco: o de Pedidos.
+
+    Um id que já existe fica de fora. Levanta ValueError se um total não serve.
+    """
+    criados = []
+    for id, pedido_novo in dar_ids(banco, pedidos_novos).items():
+        pedido = pedidos.criar(id, pedido_novo)
+        conferir_total(pedido["total"])
+        criados.append(pedido)
+    return criados
+
+
+def conduzir_ao_mesmo_tempo(
+    a_conduzir: list[Pedido],
     participantes: Participantes,
     log: Log,
+    progresso: Progresso,
     rede: RedeNoTerminal,
-    opcoes: Namespace,
+    simultaneos: int,
 ) -> None:
-    """Passa cada pedido por `conduzir`, com tantos a caminho quantos --simultaneos pede."""
-    simultaneos = opcoes.simultaneos or (2 if opcoes.cenario == "disputa" else 1)
-    rede.diagrama.recomecar(pedidos_juntos=simultaneos > 1)
-    rede.numerar_do_comeco(opcoes.cair_em, sem_desenho=len(por_id) > POUCOS and not opcoes.passo)
-    terminados = count(1)
+    """Faz o mesmo que o laço de `atender`, mas com até `simultaneos` pedidos a caminho."""
 
     def conduzir_um(pedido: Pedido) -> None:
         conduzir(pedido, participantes, log)
-        if rede.sem_desenho:
-            mostrar_progresso(next(terminados), len(por_id))
+        progresso.mais_um()
 
-    a_conduzir = [pedidos.criar(id, pedido_novo) for id, pedido_novo in por_id.items()]
-    for pedido in a_conduzir:
-        conferir_total(pedido["total"])
     rede.revezamento.conduzir_todos(a_conduzir, conduzir_um, simultaneos)
 
 
@@ -171,10 +187,12 @@ def recuperar_e_mostrar(bancos: Bancos, participantes: Participantes, log: Log) 
     return ids
 
 
-def mostrar_progresso(feitos: int, total: int) -> None:
-    """Num terminal, reescreve sempre a mesma linha. Fora dele, só escreve a última."""
-    if feitos == total or num_terminal():
-        dizer(f"{feitos} de {total} pedidos", fim="\n" if feitos == total else "\r")
+def comecar_o_desenho(rede: RedeNoTerminal, quantos: int, opcoes: Namespace) -> Progresso:
+    """Volta ao passo 1. Devolve a linha que fica no lugar do desenho se os pedidos são muitos."""
+    sem_desenho = quantos > POUCOS and not opcoes.passo
+    rede.diagrama.recomecar(pedidos_juntos=opcoes.simultaneos > 1)
+    rede.numerar_do_comeco(opcoes.cair_em, sem_desenho)
+    return Progresso(quantos, visivel=sem_desenho)
 
 
 def encerrar(bancos: Bancos, recebidos: list[str], rede: RedeNoTerminal, opcoes: Namespace) -> int:
@@ -243,7 +261,9 @@ def ler_opcoes() -> Namespace:
     de_pedido = [*parser.opcoes_de_pedido, "--simultaneos"]
     de_conduzir = [*de_pedido, "--passo", "--falha", "--cair-em", "--latencia"]
     sozinhas = dict.fromkeys(["--estado", "--limpar", "--em-duvida"], de_conduzir)
-    return parser.ler(incompativeis={**sozinhas, "--recuperar": de_pedido})
+    opcoes = parser.ler(incompativeis={**sozinhas, "--recuperar": de_pedido})
+    opcoes.simultaneos = opcoes.simultaneos or (2 if opcoes.cenario == "disputa" else 1)
+    return opcoes
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ Sem essas opções, o serviço usa a fila diretamente, e você pode pular este a
 Um serviço recebe, grava, publica e dá o ack. Os três momentos de --falha ficam entre esses quatro
 passos, e a morte é de verdade.
 
-Leia lado a lado com monolito/duas_fases/falhas.py.
+Leia lado a lado com monolito/duas_fases/rede.py.
 """
 
 from typing import NamedTuple

@@ -4,7 +4,7 @@ coordenador.py    as duas fases e a recuperação
 participante.py   o que todo participante faz: promete e depois cumpre ou desfaz
 travas.py         o que uma promessa trava, e como outro pedido espera por isso
 log.py            onde o coordenador grava as decisões
-falhas.py         o caminho entre o coordenador e os participantes: quem cai, e quando
-revezamento.py    como vários pedidos andam ao mesmo tempo
+rede.py           desenha e entrega cada mensagem; com --falha, também derruba alguém
+revezamento.py    como vários pedidos andam ao mesmo tempo, e quando acaba o prazo de uma espera
 diagrama.py       só desenha, e você pode pular
 """

@@ -1,6 +1,7 @@
 """O desenho do 2PC. Este arquivo só desenha, e você pode pular."""
 
 from comum.raias import Passo, Raias
+from comum.terminal import dizer, num_terminal
 from duas_fases.participante import Participante
 
 COORDENADOR = "coordenador"  # o nome da primeira raia
@@ -27,6 +28,22 @@ class Diagrama:
         if anterior == passo.pedido or (anterior and self.pedidos_juntos):
             return linha
         return f"{self.raias.cabecalho()}\n{linha}"
+
+
+class Progresso:
+    """A linha que conta os pedidos, quando eles são muitos para desenhar. Senão, fica invisível."""
+
+    def __init__(self, total: int, visivel: bool):
+        self.total = total
+        self.visivel = visivel
+        self.feitos = 0
+
+    def mais_um(self) -> None:
+        """Conta um pedido. Um terminal reescreve a mesma linha, e um arquivo só recebe a última."""
+        self.feitos += 1
+        acabou = self.feitos == self.total
+        if self.visivel and (acabou or num_terminal()):
+            dizer(f"{self.feitos} de {self.total} pedidos", fim="\n" if acabou else "\r")
 
 
 def travas_por_extenso(recursos: list[str]) -> str:

@@ -57,7 +57,7 @@ class Revezamento:
         for thread in threads:
             thread.start()
         self._passar_a_vez()
-        trabalhar(vezes[0])  # com um pedido de cada vez, basta a thread de quem chamou
+        trabalhar(vezes[0])  # a thread de quem chamou é uma delas
         for thread in threads:
             thread.join()
         if self.erro:

@@ -16,8 +16,8 @@ from comum.pedido import Pedido
 from comum.raias import Passo
 from duas_fases.coordenador import recuperar
 from duas_fases.diagrama import COORDENADOR
-from duas_fases.falhas import ParticipanteNaRede, Rede
 from duas_fases.participante import Participante, Recusa
+from duas_fases.rede import ParticipanteNaRede, Rede
 from saga.caixa_de_saida import ServicoDePedidos
 from saga.coreografia import Evento
 from saga.servico import Servico

@@ -8,8 +8,8 @@ from typing import Any, NamedTuple
 from app import participantes_de
 from comum.opcoes import QuemCai
 from comum.raias import Passo
-from duas_fases.falhas import ParticipanteNaRede, Rede
 from duas_fases.participante import Participante, SemResposta
+from duas_fases.rede import ParticipanteNaRede, Rede
 from simulacao import loja_2pc, loja_saga
 from simulacao.casos import DE_UM_PEDIDO, DISPUTA
 from simulacao.loja import LojaSimulada

@@ -15,7 +15,7 @@ from comum.raias import Passo
 from comum.veredito import Duvidas
 from duas_fases import coordenador
 from duas_fases.diagrama import COORDENADOR
-from duas_fases.falhas import LogComPassos, ParticipanteNaRede, Rede
+from duas_fases.rede import LogComPassos, ParticipanteNaRede, Rede
 from duas_fases.revezamento import Revezamento, Vez
 from simulacao.banco import BancoSimulado
 from simulacao.busca import Falha, Plano

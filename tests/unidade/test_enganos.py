@@ -9,7 +9,7 @@ import pytest
 import alunos_2pc as no_2pc
 import alunos_saga as na_saga
 from comum.pasta import RAIZ
-from duas_fases.falhas import ParticipanteNaRede
+from duas_fases.rede import ParticipanteNaRede
 from programas import exigir_nesta_ordem
 from simulacao.correcao import corrigir
 from simulacao.loja_2pc import LogSimulado, Loja2PC

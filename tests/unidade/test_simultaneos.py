@@ -7,7 +7,7 @@ import pytest
 from app import participantes_de
 from comum.veredito import situacao
 from duas_fases import coordenador, revezamento
-from duas_fases.falhas import Rede
+from duas_fases.rede import Rede
 from pedidos import criar
 from programas import compra
 from simulacao import loja_saga

@@ -1,4 +1,6 @@
-"""O caminho entre o coordenador e os participantes: --falha, --cair-em, --latencia e --passo.
+"""A rede desenha cada mensagem e a entrega ao participante. Sem nenhuma opção, ela só faz isso.
+
+É também aqui que agem --falha, --cair-em, --latencia e --passo.
 
 Aqui, uma mensagem é uma chamada de função. As das duas fases são passos do desenho, e a pergunta da
 recuperação, `promessas`, não é. Um participante que caiu não atende mais nenhuma, e quem chama
@@ -75,7 +77,10 @@ class ParticipanteNaRede(Participante):
         self.silencio = f"{self.nome.capitalize()} não responde"
 
     def preparar(self, pedido: Pedido) -> None:
-        """Pede o voto. É só aqui que alguém cai, num dos três momentos de --falha."""
+        """Desenha a pergunta, chama o `preparar` de participante.py e desenha o voto.
+
+        Com --falha, é só aqui que alguém cai, num dos três momentos.
+        """
         id = pedido["id"]
         self.rede.dar_passo(id, COORDENADOR, "pergunta", "preparar", para=self.nome)
         self.rede.levar_mensagem()
