@@ -22,6 +22,7 @@ COM_COMANDOS = [
 INSTALACAO = "microsservicos/INSTALACAO.md"
 DOCUMENTOS = [*COM_COMANDOS, INSTALACAO, ".github/CONTRIBUTING.md", ".gabarito/respostas.md"]
 BLOCO = re.compile(r"^```sh\n(.*?)^```\n(?:```text\n(.*?)^```)?", re.M | re.S)
+NA_PROSA = re.compile(r"^Agora rode `python .*?\n\n", re.M | re.S)  # um parágrafo do README
 SEM_CODIGO = re.compile(r'^ *(#.*|"""[\s\S]*?""")?\n', re.M)  # um trecho pode pular essas linhas
 INSTALAR = "sh microsservicos/instalar.sh && .venv/bin/"  # .ci/run é quem roda o instalador
 NUMA_SALA = "### Uma loja em quatro computadores"  # daqui em diante, é com test_laboratorio.py
@@ -134,6 +135,12 @@ class Leitor:
         self.encerrar_a_saga()
 
 
+def como_bloco(paragrafo):
+    """Devolve um bloco `sh` com tudo o que o parágrafo manda digitar."""
+    comandos = "\n".join(re.findall("`(.*?)`", paragrafo[0]))
+    return f"```sh\n{comandos}\n```\n"
+
+
 @pytest.mark.longo
 @pytest.mark.so_linux
 @pytest.mark.parametrize("documento", COM_COMANDOS)
@@ -142,5 +149,5 @@ def test_os_comandos_rodam_e_mostram_o_que_o_documento_diz(isolada, documento):
     if documento != "tests/aula/README.md":  # a aula mata o RabbitMQ, então liga o dela
         isolada.iniciar("microsservicos/rabbitmq.py", ate="pronto")
     texto, _, _ = (RAIZ / documento).read_text("utf-8").partition(NUMA_SALA)
-    Leitor(isolada).seguir(texto)
+    Leitor(isolada).seguir(NA_PROSA.sub(como_bloco, texto))
     assert not [programa.tela for programa in isolada.programas if "Traceback" in programa.tela]
