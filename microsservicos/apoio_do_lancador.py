@@ -65,9 +65,9 @@ def como_terminar(pasta: Pasta) -> str:
 
 
 def pedidos_recebidos(bancos: Bancos) -> list[str]:
-    """Devolve, em ordem de chegada, os ids dos pedidos cujo pedido.criado Pedidos anotou.
+    """Devolve, em ordem de chegada, os ids dos pedidos que têm um pedido.criado em `respostas`.
 
-    A causa dessa resposta é o id de um pedido. A das outras é o de um evento, que tem um ":".
+    A causa dessa resposta é o id do pedido. Nas outras, a causa é o id de um evento, que tem ":".
     """
     consulta = "SELECT causa FROM respostas WHERE causa NOT LIKE '%:%' ORDER BY rowid"
     return [id for (id,) in bancos["pedidos"].execute(consulta)]

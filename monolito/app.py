@@ -70,9 +70,9 @@ def atender(pedidos_novos: list[PedidoNovo], pasta: Pasta, opcoes: Namespace) ->
 
     # 1. Abrir os bancos e o log. A rede desenha cada mensagem e a entrega ao participante.
     bancos = {nome: pasta.abrir(f"{nome}.db", sql) for nome, sql in ESQUEMAS.items()}
-    fora_da_rede = participantes_de(bancos)
-    rede = RedeNoTerminal(opcoes, Diagrama(fora_da_rede), pasta.comando(PROGRAMA, "--recuperar"))
-    participantes = [ParticipanteNaRede(quem, rede) for quem in fora_da_rede]
+    locais = participantes_de(bancos)
+    rede = RedeNoTerminal(opcoes, Diagrama(locais), pasta.comando(PROGRAMA, "--recuperar"))
+    participantes = [ParticipanteNaRede(quem, rede) for quem in locais]
     log = LogComPassos(pasta.caminho / LOG, rede)
     log.abrir()
     if rede.fora_do_ar:
@@ -179,7 +179,7 @@ def travas_de_cada_promessa(quem: Participante) -> dict[str, list[str]]:
 
 
 def recuperar_e_mostrar(bancos: Bancos, participantes: Participantes, log: Log) -> list[str]:
-    """Resolve o que outra execução deixou e mostra como cada pedido ficou. Devolve os ids deles."""
+    """Resolve os pedidos que ficaram em dúvida e mostra como eles estão. Devolve os ids deles."""
     ids = list(duvidas_de(bancos))
     dizer(abreviar(f"Recuperação: {', '.join(ids) or 'nada'} em dúvida"))
     recuperar(participantes, log)
@@ -198,7 +198,7 @@ def comecar_o_desenho(rede: RedeNoTerminal, quantos: int, opcoes: Namespace) -> 
 def encerrar(bancos: Bancos, recebidos: list[str], rede: RedeNoTerminal, opcoes: Namespace) -> int:
     """Dá o veredito, diz quem ficou em dúvida e o que digitar. Devolve o status de saída.
 
-    recebidos: os ids dos pedidos desta execução, com os da recuperação.
+    recebidos: os ids dos pedidos desta execução, inclusive os recuperados.
     """
     duvidas = duvidas_de(bancos)
     podem_esperar = bool(opcoes.falha or opcoes.sem_recuperar)

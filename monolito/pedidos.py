@@ -26,7 +26,7 @@ PRECOS = {"livro": 5000, "caneca": 2500, "teclado": 20000, "notebook": 450000}  
 def criar(id: str, novo: PedidoNovo) -> Pedido:
     """Devolve o pedido com o total em centavos (um produto desconhecido custa 0).
 
-    Quem grava o pedido é `prometer`. Na saga, `criar` faz as duas coisas.
+    Quem grava o pedido é `prometer`. Na saga, `criar` calcula e já grava.
     """
     total = 0
     for item in novo["itens"]:

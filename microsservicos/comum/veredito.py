@@ -1,28 +1,33 @@
 """O veredito: se as invariantes da loja são verdadeiras, e o que cada banco guarda de um pedido.
 
-Ele parte do que deveria estar nos bancos, e não só do que acha neles. Isto é o que ele confere:
+Ele começa pelo que deveria estar nos bancos, e não só pelo que acha neles. A parte de um pedido é o
+que um banco guarda dele, como 2 livros ou um pacote. Isto é o que o veredito confere, e onde:
 
     estoque      inicial = quantidade + o que os pedidos levaram           ESTOQUE_ERRADO
                  todo produto que um pedido levou está em `produtos`       PRODUTO_SEM_LINHA
                  nenhuma quantidade fica abaixo de zero                    ESTOQUE_NEGATIVO
                  cada pedido levou o que pediu                             _partes_erradas
     dinheiro     inicial = saldo + o que os pedidos pagaram                SALDO_ERRADO
-                 todo cliente que ficou cobrado está em `clientes`         CLIENTE_SEM_LINHA
+                 todo cliente que pagou algo está em `clientes`            CLIENTE_SEM_LINHA
                  nenhum saldo fica abaixo de zero                          SALDO_NEGATIVO
                  nenhum total fica abaixo de zero                          TOTAL_NEGATIVO
                  cada pedido cobrou o seu total, do seu cliente            _partes_erradas
-    atomicidade  um pedido que terminou tem todas as partes, ou nenhuma    _pedidos_pela_metade
+    atomicidade  um concluído tem todas as partes; um cancelado, nenhuma   _pedidos_pela_metade
                  toda parte é de um pedido que está em `pedidos`           _partes_sem_pedido
                  a parte de Envio é um pacote despachado                   _partes_erradas
     término      todo pedido que a loja recebeu está em `pedidos`          _pedidos_sem_registro
                  todo estado é pendente, concluido ou cancelado            _estados_desconhecidos
-                 nenhum pedido ficou pendente ou em dúvida                 pendentes, duvidas
+                 nenhum pedido ficou pendente ou em dúvida                 julgar
 
 E isto é o que ele não confere:
 
     as regras da loja, ou seja, se um preço, uma recusa ou um endereço está certo
     a coluna `inicial`, que ele aceita como está
-    um banco que não está em PARTES, e aí ele avisa e não diz "tudo certo"   _avisos_sobre_partes
+    um banco que não está em PARTES, ou uma parte cujo banco a loja não tem
+    a atomicidade de um pedido num banco que ainda está em dúvida sobre ele
+    o término de um pedido que ainda pode esperar, como depois de um --falha
+
+Nos três últimos casos, ele não diz "tudo certo", e a tela mostra o que ficou de fora.
 
 A loja pode estar rodando. Por isso, lemos sempre o estado de um pedido antes das partes dele: se
 ele já tinha terminado, elas não mudam mais.
@@ -45,7 +50,7 @@ Duvidas = Mapping[str, list[str]]  # no 2PC, {id de um pedido: quem ainda tem um
 Pedidos = list[sqlite3.Row]  # as linhas da tabela `pedidos`
 Guardado = dict[str, str]  # {id de um pedido: a parte dele num banco, como "2 livros"}
 Erro = tuple[str, str]  # a invariante que falhou, e onde
-ErroNaParte = tuple[str, str, str]  # a invariante, o id do pedido e o resto da frase
+ErroComId = tuple[str, str, str]  # a invariante, o id do pedido e o resto da frase
 
 
 class Parte(NamedTuple):
@@ -86,7 +91,7 @@ PARTES = {  # um serviço novo entra no veredito com uma linha aqui
 }
 TABELAS_DOS_PROTOCOLOS = {"promessas", "travas", "respostas"}  # não são a parte de ninguém
 
-# Numa loja certa, nenhuma destas consultas acha uma linha.
+# Se a loja está correta, nenhuma destas consultas acha uma linha.
 ESTOQUE_ERRADO = """
     SELECT p.produto, p.inicial - p.quantidade AS saiu, ifnull(sum(r.quantidade), 0) AS nos_pedidos
       FROM produtos p LEFT JOIN reservas r ON p.produto = r.produto
@@ -152,7 +157,7 @@ def julgar(
     ]
     for nome in PARTES:
         if nome in bancos:
-            erros += _erros_na_parte(bancos, nome, pedidos, duvidas)
+            erros += _erros_no_banco(bancos, nome, pedidos, duvidas)
     if not podem_esperar:
         erros += [("término", f"{id} continua {como}") for id, como in esperando.items()]
     return Veredito(erros, list(esperando), list(_avisos_sobre_partes(bancos)))
@@ -184,22 +189,21 @@ def _erros_no_dinheiro(bancos: Bancos) -> Iterator[Erro]:
 # --- as partes de cada pedido ---
 
 
-def _erros_na_parte(
+def _erros_no_banco(
     bancos: Bancos, nome: str, pedidos: Pedidos, duvidas: Duvidas
 ) -> Iterator[Erro]:
     """Compara cada pedido com o que o banco `nome` guarda dele."""
     guardado = _guardado(bancos, nome)
-    for invariante, id, frase in [
-        *_pedidos_pela_metade(nome, pedidos, guardado),
-        *_partes_erradas(nome, pedidos, guardado),
-        *_partes_sem_pedido(nome, bancos["pedidos"], guardado),
-    ]:
-        # Quem ainda tem a promessa vai cumpri-la ou desfazê-la quando souber a decisão.
-        if not (invariante == "atomicidade" and nome in duvidas.get(id, [])):
-            yield invariante, f"{id} {frase}"
+    erros = list(_pedidos_pela_metade(nome, pedidos, guardado))
+    erros += _partes_erradas(nome, pedidos, guardado)
+    erros += _partes_sem_pedido(nome, bancos["pedidos"], guardado)
+    for invariante, id, frase in erros:
+        if invariante == "atomicidade" and nome in duvidas.get(id, []):
+            continue  # quem tem a promessa ainda vai cumpri-la ou desfazê-la
+        yield invariante, f"{id} {frase}"
 
 
-def _pedidos_pela_metade(nome: str, pedidos: Pedidos, guardado: Guardado) -> Iterator[ErroNaParte]:
+def _pedidos_pela_metade(nome: str, pedidos: Pedidos, guardado: Guardado) -> Iterator[ErroComId]:
     for pedido in pedidos:
         id, estado = pedido["pedido"], pedido["estado"]
         if estado == "concluido" and id not in guardado:
@@ -208,7 +212,7 @@ def _pedidos_pela_metade(nome: str, pedidos: Pedidos, guardado: Guardado) -> Ite
             yield "atomicidade", id, f"foi cancelado, e {nome.capitalize()} tem {guardado[id]}"
 
 
-def _partes_erradas(nome: str, pedidos: Pedidos, guardado: Guardado) -> Iterator[ErroNaParte]:
+def _partes_erradas(nome: str, pedidos: Pedidos, guardado: Guardado) -> Iterator[ErroComId]:
     _, _, parte_certa, invariante = PARTES[nome]
     for pedido in pedidos:
         id = pedido["pedido"]
@@ -216,7 +220,7 @@ def _partes_erradas(nome: str, pedidos: Pedidos, guardado: Guardado) -> Iterator
             yield invariante, id, f"deveria ter {parte_certa(pedido)}, e tem {guardado[id]}"
 
 
-def _partes_sem_pedido(nome: str, de_pedidos: Banco, guardado: Guardado) -> Iterator[ErroNaParte]:
+def _partes_sem_pedido(nome: str, de_pedidos: Banco, guardado: Guardado) -> Iterator[ErroComId]:
     """Lê os ids outra vez, porque um pedido pode ter chegado depois da primeira leitura."""
     ids = {id for (id,) in de_pedidos.execute("SELECT pedido FROM pedidos")}
     for id in guardado:

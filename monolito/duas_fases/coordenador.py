@@ -4,7 +4,7 @@ Só o coordenador decide, e só o log sabe o que ele decidiu. O log guarda apena
 recuperação aborta o pedido que não acha ali. É a presunção de aborto (Mohan, Lindsay e Obermarck,
 "Transaction Management in the R* Distributed Database Management System", ACM TODS 11(4), 1986).
 
-Cada chamada a um participante passa por rede.py, que desenha a mensagem e a entrega a ele.
+Cada mensagem das duas fases passa por rede.py, que a desenha e a entrega ao participante.
 
 E se um participante não responde? Antes da decisão, o silêncio conta como NÃO. Depois dela, o
 silêncio não muda nada. Os outros seguem, e ele fica em dúvida, com as travas, até uma recuperação

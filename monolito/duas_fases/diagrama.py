@@ -39,7 +39,7 @@ class Progresso:
         self.feitos = 0
 
     def mais_um(self) -> None:
-        """Conta um pedido. Um terminal reescreve a mesma linha, e um arquivo só recebe a última."""
+        """Conta um pedido. Num terminal, reescreve a linha. Fora dele, só escreve a última."""
         self.feitos += 1
         acabou = self.feitos == self.total
         if self.visivel and (acabou or num_terminal()):

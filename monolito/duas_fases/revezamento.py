@@ -57,7 +57,7 @@ class Revezamento:
         for thread in threads:
             thread.start()
         self._passar_a_vez()
-        trabalhar(vezes[0])  # a thread de quem chamou é uma delas
+        trabalhar(vezes[0])  # a thread de quem chamou também conduz pedidos
         for thread in threads:
             thread.join()
         if self.erro:
