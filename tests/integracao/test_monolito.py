@@ -28,6 +28,10 @@ def test_um_pedido_tem_17_passos(maquina):
     assert len(passos_desenhados(maquina.rodar(MONOLITO))) == 17
 
 
+def test_com_poucos_pedidos_a_tela_nao_os_conta(maquina):
+    assert "8 de 8 pedidos" not in maquina.rodar(f"{MONOLITO} --pedidos 8")
+
+
 def test_o_nono_passo_e_a_decisao_e_mostra_as_quatro_travas(maquina):
     nono = passos_desenhados(maquina.rodar(MONOLITO))[8]
     assert "CONFIRMAR" in nono and nono.count("█") == 4
@@ -207,8 +211,9 @@ def test_quem_espera_ha_mais_tempo_passa_primeiro(maquina):
     assert sorted(vendidos) == sorted(f"p-{numero}" for numero in range(1, 11))
 
 
-def test_com_muitos_pedidos_a_tela_so_conta(maquina):
-    tela = maquina.rodar(f"{MONOLITO} --pedidos 9 --simultaneos 3")
+@pytest.mark.parametrize("simultaneos", [1, 3])
+def test_com_muitos_pedidos_a_tela_so_conta(maquina, simultaneos):
+    tela = maquina.rodar(f"{MONOLITO} --pedidos 9 --simultaneos {simultaneos}")
     assert "9 de 9 pedidos" in tela and "preparar" not in tela
 
 
