@@ -85,8 +85,8 @@ def atender(pedidos_novos: list[PedidoNovo], pasta: Pasta, opcoes: Namespace) ->
         recuperados = recuperar_e_mostrar(bancos, participantes, log)
 
     # 3. Conduzir os pedidos novos.
-    a_conduzir = criar_pedidos(bancos["pedidos"], pedidos_novos)
-    progresso = comecar_o_desenho(rede, len(a_conduzir), opcoes)
+    ids, a_conduzir = criar_pedidos(bancos["pedidos"], pedidos_novos)
+    progresso = comecar_o_desenho(rede, len(ids), opcoes)
     if opcoes.simultaneos == 1:
         for pedido in a_conduzir:
             conduzir(pedido, participantes, log)
@@ -95,22 +95,20 @@ def atender(pedidos_novos: list[PedidoNovo], pasta: Pasta, opcoes: Namespace) ->
         conduzir_ao_mesmo_tempo(a_conduzir, participantes, log, progresso, rede, opcoes.simultaneos)
 
     # 4. Mostrar como cada pedido ficou, e o veredito.
-    conduzidos = [pedido["id"] for pedido in a_conduzir]
-    mostrar_pedidos(bancos, conduzidos)
-    return encerrar(bancos, recuperados + conduzidos, rede, opcoes)
+    mostrar_pedidos(bancos, ids)
+    return encerrar(bancos, recuperados + ids, rede, opcoes)
 
 
-def criar_pedidos(banco: Banco, pedidos_novos: list[PedidoNovo]) -> list[Pedido]:
-    """Dá a cada pedido um id e um total, sem gravar nada. banco: o de Pedidos.
+def criar_pedidos(banco: Banco, novos: list[PedidoNovo]) -> tuple[list[str], list[Pedido]]:
+    """Dá a cada pedido um id e um total, sem gravar nada. Devolve os ids e os pedidos.
 
-    Um id que já existe fica de fora. Levanta ValueError se um total não serve.
+    banco: o de Pedidos. Um id que já existe fica de fora. Levanta ValueError se um total não serve.
     """
-    criados = []
-    for id, pedido_novo in dar_ids(banco, pedidos_novos).items():
-        pedido = pedidos.criar(id, pedido_novo)
+    por_id = dar_ids(banco, novos)
+    criados = [pedidos.criar(id, novo) for id, novo in por_id.items()]
+    for pedido in criados:
         conferir_total(pedido["total"])
-        criados.append(pedido)
-    return criados
+    return list(por_id), criados
 
 
 def conduzir_ao_mesmo_tempo(

@@ -92,18 +92,19 @@ PARTES = {  # um serviço novo entra no veredito com uma linha aqui
 TABELAS_DOS_PROTOCOLOS = {"promessas", "travas", "respostas"}  # não são a parte de ninguém
 
 # Se a loja está correta, nenhuma destas consultas acha uma linha.
+# IS NOT é como <>, mas não deixa passar um NULL.
 ESTOQUE_ERRADO = """
-    SELECT p.produto, p.inicial - p.quantidade AS saiu, ifnull(sum(r.quantidade), 0) AS nos_pedidos
+    SELECT p.produto, p.inicial - p.quantidade, ifnull(sum(r.quantidade), 0)
       FROM produtos p LEFT JOIN reservas r ON p.produto = r.produto
-     GROUP BY p.produto HAVING saiu <> nos_pedidos"""
+     GROUP BY p.produto HAVING p.inicial - p.quantidade IS NOT ifnull(sum(r.quantidade), 0)"""
 PRODUTO_SEM_LINHA = """
     SELECT r.pedido, r.produto FROM reservas r
      WHERE NOT EXISTS (SELECT 1 FROM produtos p WHERE p.produto = r.produto)"""
 ESTOQUE_NEGATIVO = "SELECT produto, quantidade FROM produtos WHERE quantidade < 0"
 SALDO_ERRADO = """
-    SELECT c.cliente, c.inicial - c.saldo AS saiu, ifnull(sum(cob.total), 0) AS nos_pedidos
+    SELECT c.cliente, c.inicial - c.saldo, ifnull(sum(cob.total), 0)
       FROM clientes c LEFT JOIN cobrancas cob ON c.cliente = cob.cliente
-     GROUP BY c.cliente HAVING saiu <> nos_pedidos"""
+     GROUP BY c.cliente HAVING c.inicial - c.saldo IS NOT ifnull(sum(cob.total), 0)"""
 CLIENTE_SEM_LINHA = """
     SELECT cob.pedido, cob.cliente FROM cobrancas cob
      WHERE cob.total > 0 AND NOT EXISTS (SELECT 1 FROM clientes c WHERE c.cliente = cob.cliente)"""
@@ -177,7 +178,8 @@ def _erros_no_estoque(bancos: Bancos) -> Iterator[Erro]:
 
 def _erros_no_dinheiro(bancos: Bancos) -> Iterator[Erro]:
     for cliente, saiu, cobrado in bancos["pagamentos"].execute(SALDO_ERRADO):
-        yield "dinheiro", f"{cliente}: saíram {reais(saiu)}, e os pedidos têm {reais(cobrado)}"
+        quanto = "NULL" if saiu is None else reais(saiu)
+        yield "dinheiro", f"{cliente}: saíram {quanto}, e os pedidos têm {reais(cobrado)}"
     for id, cliente in bancos["pagamentos"].execute(CLIENTE_SEM_LINHA):
         yield "dinheiro", f"{id} cobrou de {cliente}, que não está em clientes"
     for cliente, saldo in bancos["pagamentos"].execute(SALDO_NEGATIVO):
@@ -216,7 +218,7 @@ def _partes_erradas(nome: str, pedidos: Pedidos, guardado: Guardado) -> Iterator
     _, _, parte_certa, invariante = PARTES[nome]
     for pedido in pedidos:
         id = pedido["pedido"]
-        if parte_certa and id in guardado and guardado[id] != str(parte_certa(pedido)):
+        if parte_certa and id in guardado and guardado[id] != _texto(parte_certa(pedido)):
             yield invariante, id, f"deveria ter {parte_certa(pedido)}, e tem {guardado[id]}"
 
 
@@ -244,10 +246,9 @@ def _avisos_sobre_partes(bancos: Bancos) -> Iterator[str]:
 
 
 def _pedidos_sem_registro(pedidos: Pedidos, recebidos: Iterable[str]) -> Iterator[Erro]:
-    registrados = {pedido["pedido"] for pedido in pedidos}
-    for id in recebidos:
-        if id not in registrados:
-            yield "término", f"{id} foi recebido, e não está em pedidos"
+    """Conta as vezes, porque o id de um pedido que sumiu pode ter sido dado a outro."""
+    for id in Counter(recebidos) - Counter(pedido["pedido"] for pedido in pedidos):
+        yield "término", f"{id} entrou na loja e ficou sem registro em Pedidos"
 
 
 def _estados_desconhecidos(pedidos: Pedidos) -> Iterator[Erro]:
@@ -292,8 +293,13 @@ def _guardado(bancos: Bancos, nome: str, so_de: str = "") -> Guardado:
 
 
 def _juntar(textos: Iterable[str | float]) -> str:
-    vezes = sorted(Counter(map(str, textos)).items())
+    vezes = sorted(Counter(map(_texto, textos)).items())
     return ", ".join(texto if n == 1 else f"{texto} ({n} vezes)" for texto, n in vezes)
+
+
+def _texto(valor: str | float) -> str:
+    """Escreve 100.0 como 100, para que dois números iguais deem o mesmo texto."""
+    return f"{valor:.15g}" if isinstance(valor, float) else str(valor)
 
 
 def _linhas(banco: Banco, consulta: str, **valores: str) -> sqlite3.Cursor:

@@ -65,10 +65,16 @@ def test_um_pedido_apagado_aparece_na_tela_e_reprova(maquina, loja):
     exigir_nesta_ordem(tela, "p-1 sem registro", "término FALHA: p-1")
 
 
-def test_um_pedido_apagado_na_recuperacao_tambem_reprova(maquina):
+@pytest.mark.parametrize("opcoes", ["--recuperar", ""], ids=["sozinho", "com-outro-p-1"])
+def test_um_pedido_apagado_na_recuperacao_tambem_reprova(maquina, opcoes):
     apagar_os_cancelados(maquina)
     maquina.rodar(f"{MONOLITO} --cair-em 8", MORTO)
-    assert "término FALHA: p-1" in maquina.rodar(f"{MONOLITO} --recuperar", status=1)
+    assert "término FALHA: p-1" in maquina.rodar(f"{MONOLITO} {opcoes}", status=1)
+
+
+def test_um_pedido_cujo_id_criar_troca_pelo_de_outro_reprova(maquina):
+    maquina.editar("monolito/pedidos.py", '"id": id,', '"id": "p-2",')
+    assert "término FALHA: p-1" in maquina.rodar(f"{MONOLITO} --pedidos 2 --simultaneos 2", 1)
 
 
 # --- um total que muda depois de `criar` ---

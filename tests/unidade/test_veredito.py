@@ -142,11 +142,28 @@ def test_um_nome_e_comparado_como_a_tabela_dele_manda(bancos, banco, tabela, col
 
 @pytest.mark.parametrize(
     "banco, coluna",
-    [("pagamentos", "clientes ADD total"), ("estoque", "produtos ADD pedido")],
+    [
+        ("pagamentos", "clientes ADD total"),
+        ("estoque", "produtos ADD pedido"),
+        ("estoque", "produtos ADD saiu DEFAULT 7"),
+    ],
 )
-def test_uma_coluna_nova_com_um_nome_que_ja_existe_nao_atrapalha(bancos, banco, coluna):
+def test_uma_coluna_nova_nao_confunde_as_consultas(bancos, banco, coluna):
     bancos[banco].execute(f"ALTER TABLE {coluna}")
     assert julgar(bancos, duvidas={}, podem_esperar=False).erros == []
+
+
+@pytest.mark.parametrize(
+    "banco, sql, erro",
+    [
+        ("estoque", "UPDATE produtos SET quantidade = NULL", "estoque FALHA"),
+        ("pagamentos", "UPDATE clientes SET saldo = NULL", "dinheiro FALHA: ana"),
+    ],
+)
+def test_um_null_nao_passa_por_uma_conta_que_fecha(bancos, banco, sql, erro):
+    refazer(bancos, banco, "INTEGER NOT NULL CHECK", "INTEGER CHECK")
+    bancos[banco].execute(sql)
+    assert erro in julgar(bancos, duvidas={}, podem_esperar=False).linhas()[0]
 
 
 @pytest.mark.parametrize("podem_esperar", [True, False])
@@ -199,8 +216,9 @@ def com_pontos(bancos):
     return bancos | {"fidelidade": pontos}
 
 
-def test_a_funcao_de_uma_parte_pode_devolver_um_numero(com_pontos, monkeypatch):
-    parte = Parte("pontos", lambda linha: linha["n"], parte_certa=lambda pedido: 0)
+@pytest.mark.parametrize("certo", [0, 0.0])
+def test_a_funcao_de_uma_parte_pode_devolver_um_numero(com_pontos, monkeypatch, certo):
+    parte = Parte("pontos", lambda linha: linha["n"], parte_certa=lambda pedido: certo)
     monkeypatch.setitem(PARTES, "fidelidade", parte)
     assert "tudo certo" in julgar(com_pontos, duvidas={}, podem_esperar=False).linhas()[0]
 
