@@ -275,7 +275,8 @@ def partes_de(bancos: Bancos, id: str) -> dict[str, str]:
     consulta = "SELECT tipo, sum(total) FROM lancamentos WHERE pedido = ? GROUP BY tipo"
     somas = dict(bancos["pagamentos"].execute(consulta, (id,)))
     if "estorno" in somas:
-        cobrado, estornado = reais(somas.get("cobranca", 0)), reais(somas["estorno"])
+        estornado = reais(somas.pop("estorno"))
+        cobrado = reais(sum(somas.values()))
         cobrou = "cobrou" if cobrado == estornado else f"cobrou {cobrado}"
         partes["pagamentos"] = f"{cobrou} e estornou {estornado}"
     return partes

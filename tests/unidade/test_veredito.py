@@ -76,6 +76,12 @@ def test_a_tela_mostra_as_duas_somas_se_o_estorno_difere_da_cobranca(bancos, cen
     assert partes_de(bancos, "p-1")["pagamentos"] == dito
 
 
+def test_todo_lancamento_que_nao_e_um_estorno_conta_como_cobrado(bancos):
+    bancos["pagamentos"].execute("INSERT INTO lancamentos VALUES ('p-1', 'frete', 'ana', 1500)")
+    bancos["pagamentos"].execute(ESTORNO_SO_NO_PAPEL.format(11500))
+    assert partes_de(bancos, "p-1")["pagamentos"] == "cobrou e estornou R$ 115,00"
+
+
 @pytest.mark.parametrize("podem_esperar", [True, False])
 def test_um_estado_desconhecido_reprova_com_o_id_e_o_estado(bancos, podem_esperar):
     bancos["pedidos"].execute("UPDATE pedidos SET estado = 'concluído'")
