@@ -62,6 +62,7 @@ class Lancador:
         self.opcoes = opcoes
         self.pasta = pasta
         self.relatorio = apoio.Relatorio(pasta)
+        self.ja_em_uso = pasta.bancos_em_uso(apoio.ESQUEMAS)  # antes de iniciar qualquer programa
         self.processos: dict[str, subprocess.Popen[bytes]] = {}
         self.ja_iniciados: set[str] = set()
         self.vai_cair: subprocess.Popen[bytes] | None = None  # o que recebeu --falha QUANDO
@@ -91,6 +92,7 @@ class Lancador:
             # 3. Iniciar Pedidos, Estoque, Pagamentos e Envio, nesta ordem.
             if not self.acabou():
                 self.iniciar_servicos()
+            apoio.avisar_dos_bancos_em_uso(self.ja_em_uso)  # só agora, para o aviso ficar na tela
 
             # 4. Manter os programas rodando e obedecer ao que você digita.
             while not self.acabou():
@@ -150,7 +152,7 @@ class Lancador:
     def ouvir_o_teclado(self) -> None:
         """Daqui em diante, um Ctrl-C levanta KeyboardInterrupt, e as linhas vão para `digitado`."""
         signal.signal(signal.SIGINT, signal.default_int_handler)
-        if self.opcoes.passo or not self.opcoes.ate_concluir:
+        if not self.opcoes.ate_concluir:
             ler_linhas(self.digitado.put, self.ao_acabar_a_entrada)
             dizer(AJUDA)
 
@@ -266,7 +268,7 @@ def ler_opcoes() -> Namespace:
             "--estado": de_rodar,
             "--limpar": de_rodar,
             "--sem-pedido": parser.opcoes_de_pedido,
-            "--ate-concluir": ["--falha"],  # quem caiu só volta se você digitar o nome dele
+            "--ate-concluir": ["--falha", "--passo"],  # os dois precisam do teclado, que ele não lê
         }
     )
 

@@ -54,6 +54,13 @@ def conferir_antes_de_iniciar(opcoes: Namespace, pasta: Pasta) -> None:
         sair_com_erro(f"--falha atingiria um pedido antigo, ainda pendente. Antes: {terminar}")
 
 
+def avisar_dos_bancos_em_uso(arquivos: list[str]) -> None:
+    """Só avisa, sem encerrar, porque quem abriu um banco pode ser também o DB Browser."""
+    if arquivos:
+        efeito = "Se for um serviço em outro terminal, ele segue atendendo quando o daqui cair."
+        dizer(f"Atenção: outro programa usa {', '.join(arquivos)}.\n{efeito}", "forte")
+
+
 def ha_pendentes(pasta: Pasta) -> bool:
     """Diz se algum pedido ainda não terminou."""
     return bool(pasta.ler_valor("pedidos.db", "SELECT 1 FROM pedidos WHERE estado = 'pendente'"))

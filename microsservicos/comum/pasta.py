@@ -112,6 +112,10 @@ class Pasta:
                 return linha[0] if linha else None
         return None
 
+    def bancos_em_uso(self, esquemas: Esquemas) -> list[str]:
+        """Devolve os arquivos, como ["pagamentos.db"], que algum programa mantém abertos."""
+        return [f"{nome}.db" for nome in esquemas if _em_uso(self.caminho / f"{nome}.db")]
+
     def limpar(self, esquemas: Esquemas, outros_arquivos: list[str]) -> None:
         """Apaga os bancos e os outros arquivos da loja e cria bancos novos.
 

@@ -135,6 +135,7 @@ def erro_do_argparse(maquina, comando):
         (f"{MONOLITO} --recuperar --cliente ana", "--recuperar não combina com --cliente"),
         (f"{MONOLITO} --recuperar --simultaneos 2", "--recuperar não combina com --simultaneos"),
         (f"{LANCADOR} --ate-concluir --falha envio", "--ate-concluir não combina com --falha"),
+        (f"{LANCADOR} --passo --ate-concluir", "--ate-concluir não combina com --passo"),
         (f"{PEDIDOS} --arquivo - --passo", "--arquivo - não combina com --passo"),
     ],
 )

@@ -4,6 +4,8 @@ import os
 import re
 import shutil
 import signal
+import sqlite3
+from contextlib import ExitStack, closing
 from types import SimpleNamespace
 
 import pytest
@@ -76,6 +78,43 @@ def test_quem_e_morto_de_fora_volta(maquina):
 def test_a_morte_do_lancador_leva_todos(maquina):
     maquina.iniciar(LANCADOR, ate="pedido.concluido").matar()
     esperar(lambda: not maquina.processos(), "o fim de todos os programas")
+
+
+# --- um terminal que ficou aberto ---
+
+
+def test_o_aviso_de_um_servico_esquecido_vem_depois_dos_comandos_e_a_loja_segue(maquina):
+    maquina.iniciar_servicos("pagamentos")
+    tela = maquina.iniciar(f"{LANCADOR} --falha pagamentos", ate="pedido.concluido").tela
+    aviso = "outro programa usa pagamentos.db.", "outro terminal, ele segue atendendo"
+    exigir_nesta_ordem(tela, "fora do ar", "servico_envio.py", *aviso, "pedido.concluido")
+
+
+@pytest.mark.parametrize(
+    "arquivos",
+    [
+        ["envio.db"],
+        pytest.param(
+            ["pedidos.db", "estoque.db", "pagamentos.db", "envio.db"], marks=pytest.mark.longo
+        ),
+    ],
+    ids=["um", "quatro"],
+)
+def test_o_aviso_cita_so_os_bancos_abertos_em_duas_linhas_que_cabem_na_tela(maquina, arquivos):
+    maquina.rodar(f"{LANCADOR} --limpar")
+    with ExitStack() as abertos:
+        for arquivo in arquivos:
+            banco = sqlite3.connect(maquina.dados / "microsservicos" / arquivo)
+            abertos.enter_context(closing(banco))
+            banco.execute("SELECT 1 FROM respostas")  # o SQLite só abre o arquivo ao ler
+        tela = maquina.rodar(f"{LANCADOR} --sem-pedido --ate-concluir")
+    (aviso,) = re.findall("^Atenção.*\n.*", tela, re.M)
+    assert re.findall(r"\w+\.db", aviso) == arquivos
+    assert cabe_na_tela(aviso)
+
+
+def test_sem_outro_programa_nao_ha_aviso(ocioso):
+    assert not ocioso.linhas_com("Atenção|outro terminal")
 
 
 # --- o veredito ---
