@@ -49,6 +49,7 @@ class Log:
         os.fsync(self.arquivo.fileno())
 
     def linhas(self) -> list[str]:
-        """Devolve as linhas, menos as vazias, mesmo que um editor tenha salvado o arquivo."""
+        """Devolve as linhas, menos as vazias, sem o BOM nem os espaços que um editor deixa."""
         linhas = self.caminho.read_bytes().removeprefix(BOM_UTF8).splitlines()
+        linhas = [linha.strip(b" \t") for linha in linhas]
         return [linha.decode(errors="replace") for linha in linhas if linha]
