@@ -218,6 +218,8 @@ def _partes_erradas(nome: str, pedidos: Pedidos, guardado: Guardado) -> Iterator
     _, _, parte_certa, invariante = PARTES[nome]
     for pedido in pedidos:
         id = pedido["pedido"]
+        if pedido["estado"] == "cancelado":
+            continue  # ele não deveria ter parte nenhuma
         if parte_certa and id in guardado and guardado[id] != _texto(parte_certa(pedido)):
             yield invariante, id, f"deveria ter {parte_certa(pedido)}, e tem {guardado[id]}"
 

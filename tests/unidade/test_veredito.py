@@ -206,9 +206,33 @@ def test_quem_esta_em_duvida_nao_reprova_a_atomicidade(bancos, banco, sql):
 
 def test_quem_esta_em_duvida_ainda_reprova_o_estoque(bancos):
     bancos["estoque"].executescript(SETE_LIVROS)
-    bancos["pedidos"].execute("UPDATE pedidos SET estado = 'cancelado'")
     (linha,) = julgar(bancos, {"p-1": list(PARTES)}, podem_esperar=True).linhas()
     assert "estoque FALHA: p-1 deveria ter 2 livros" in linha
+
+
+# --- um pedido cancelado ---
+
+
+@pytest.fixture
+def mal_estornado(bancos):
+    """Os bancos depois de p-1 ser cancelado, e de Ana receber de volta só nove décimos."""
+    bancos["pedidos"].execute("UPDATE pedidos SET estado = 'cancelado'")
+    bancos["estoque"].execute("DELETE FROM reservas")
+    bancos["estoque"].execute("UPDATE produtos SET quantidade = inicial")
+    bancos["pagamentos"].execute(ESTORNO_SO_NO_PAPEL.format(9000))
+    bancos["pagamentos"].execute("UPDATE clientes SET saldo = saldo + 9000 WHERE cliente = 'ana'")
+    bancos["envio"].execute("DELETE FROM envios")
+    return bancos
+
+
+def test_de_um_pedido_cancelado_o_veredito_so_diz_o_que_sobrou(mal_estornado):
+    erros = julgar(mal_estornado, duvidas={}, podem_esperar=False).erros
+    assert erros == [("atomicidade", "p-1 foi cancelado, e Pagamentos tem R$ 10,00 de ana")]
+
+
+def test_o_que_sobrou_de_um_pedido_cancelado_nao_e_julgado_em_quem_esta_em_duvida(mal_estornado):
+    (linha,) = julgar(mal_estornado, {"p-1": ["pagamentos"]}, podem_esperar=True).linhas()
+    assert "até aqui" in linha
 
 
 # --- um quinto banco ---
