@@ -1,5 +1,6 @@
 """O que as duas lojas simuladas têm em comum: rodar uma história e matar um programa."""
 
+import random
 import sqlite3
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator
@@ -79,6 +80,7 @@ class LojaSimulada(ABC):
 
     def recomecar(self, plano: Plano, observador: Observador) -> None:
         """Volta ao instante antes do primeiro pedido."""
+        random.seed(0)  # uma história roda de novo para ser contada, e precisa sortear o mesmo
         self.plano = plano
         self.observador = observador
         self.excecao: BaseException | None = None  # a que encerrou um programa

@@ -1,16 +1,19 @@
 """A busca nos dois protocolos, e as mesmas histórias nas duas lojas, tudo na simulação."""
 
+import random
 from functools import partial
 from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
 
+import pagamentos
 import servico_pedidos
 from comum.banco import Banco
 from comum.opcoes import QuemCai
 from comum.veredito import estado_em_json, situacao
 from duas_fases import coordenador
+from duas_fases.participante import Recusa
 from programas import compra
 from saga.caixa_de_saida import ServicoDePedidos
 from saga.servico import RESPOSTAS, Servico
@@ -21,6 +24,7 @@ from simulacao.correcao import exigir_que_de_certo
 from simulacao.juiz import historias, tentar
 from simulacao.loja import Codigo
 from simulacao.narrador import narrar
+from simulacao.relato import contar
 
 DO_2PC = partial(loja_2pc.Loja2PC, loja_2pc.CODIGO_REAL)
 DA_SAGA = partial(loja_saga.LojaSaga, loja_saga.CODIGO_REAL)
@@ -202,3 +206,14 @@ def test_pedidos_morto_nao_publica_nada():
     loja = DA_SAGA(DE_UM_PEDIDO["sucesso"], pedidos_cai_apos="p-1:pedido.criado")
     de_pedidos = [r.passo.tipo for r in narrar(loja) if r.passo.de == "pedidos"]
     assert de_pedidos[de_pedidos.index("queda") + 1] == "reinicio"
+
+
+def test_com_uma_regra_que_sorteia_a_historia_contada_e_a_que_foi_julgada(monkeypatch):
+    def prometer(banco, pedido):
+        raise Recusa(f"saiu {random.random()}")
+
+    monkeypatch.setattr(pagamentos, "prometer", prometer)
+    historia = tentar(DO_2PC(DE_UM_PEDIDO["sucesso"]), Plano())
+    julgado = situacao(historia.loja.bancos, "p-1")
+    assert julgado.startswith("cancelado: saiu")
+    assert f"p-1 fica {julgado}." in contar(historia)
