@@ -135,10 +135,18 @@ class Leitor:
         self.encerrar_a_saga()
 
 
-def como_bloco(paragrafo):
-    """Devolve um bloco `sh` com tudo o que o parágrafo manda digitar."""
-    comandos = "\n".join(re.findall("`(.*?)`", paragrafo[0]))
-    return f"```sh\n{comandos}\n```\n"
+def como_blocos(paragrafo):
+    """Devolve, em blocos, o comando do parágrafo, o que ele manda esperar e o que manda digitar."""
+    comando, esperado, *palavras = re.findall("`(.*?)`", paragrafo[0])
+    modelo = "```sh\n{}\n```\n```text\n{}\n```\n"
+    iniciar = modelo.format(comando, f"… ● {esperado} …")
+    digitar = modelo.format("\n".join(palavras), "estoque morreu")
+    return iniciar + digitar
+
+
+def com_ensaio(texto):
+    """Devolve o texto com cada bloco duas vezes seguidas: a do ensaio e a da aula."""
+    return BLOCO.sub(lambda bloco: f"{bloco[0]}\n{bloco[0]}", texto)
 
 
 @pytest.mark.longo
@@ -149,5 +157,7 @@ def test_os_comandos_rodam_e_mostram_o_que_o_documento_diz(isolada, documento):
     if documento != "tests/aula/README.md":  # a aula mata o RabbitMQ, então liga o dela
         isolada.iniciar("microsservicos/rabbitmq.py", ate="pronto")
     texto, _, _ = (RAIZ / documento).read_text("utf-8").partition(NUMA_SALA)
-    Leitor(isolada).seguir(NA_PROSA.sub(como_bloco, texto))
+    if documento == "monolito/README.md":
+        texto = com_ensaio(texto)
+    Leitor(isolada).seguir(NA_PROSA.sub(como_blocos, texto))
     assert not [programa.tela for programa in isolada.programas if "Traceback" in programa.tela]
