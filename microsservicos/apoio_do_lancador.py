@@ -7,10 +7,12 @@ import os
 from argparse import Namespace
 from importlib import import_module
 
+from comum.banco import Bancos
+from comum.estado import estado_em_json, mostrar_pedidos, pendentes
 from comum.opcoes import ler_pedidos
 from comum.pasta import Pasta
 from comum.terminal import dizer, sair_com_erro
-from comum.veredito import Bancos, estado_em_json, julgar, mostrar_pedidos, pendentes
+from comum.veredito import julgar
 from saga import sala
 from saga.ambiente import (
     ARQUIVO_DO_NOME,

@@ -17,12 +17,13 @@ import envio
 import estoque
 import pagamentos
 import pedidos
-from comum.banco import Banco
+from comum.banco import Banco, Bancos
+from comum.estado import estado_em_json, mostrar_pedidos
 from comum.opcoes import LinhaDeComando, inteiro, ler_pedidos
 from comum.pasta import Pasta
 from comum.pedido import Pedido, PedidoNovo, conferir_total, dar_ids, existe
 from comum.terminal import POUCOS, abreviar, configurar_terminal, dizer, sair_com_erro
-from comum.veredito import Bancos, Duvidas, estado_em_json, julgar, mostrar_pedidos
+from comum.veredito import Duvidas, julgar
 from duas_fases.coordenador import Participantes, conduzir, em_duvida, recuperar
 from duas_fases.diagrama import Diagrama, Progresso, travas_por_extenso
 from duas_fases.log import Log

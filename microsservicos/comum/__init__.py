@@ -3,6 +3,8 @@
 pedido.py     o que é um pedido
 banco.py      `transacao`: grava tudo ou não grava nada
 veredito.py   o que a loja garante, conferido nos bancos
+partes.py     o que cada banco guarda de um pedido; é ali que um serviço novo entra no veredito
+estado.py     mostra os pedidos e os bancos, sem julgar
 pasta.py, opcoes.py, raias.py, terminal.py   os arquivos, a linha de comando e a tela
 """
 

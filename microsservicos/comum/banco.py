@@ -6,7 +6,7 @@ Quem liga isso é `Pasta.abrir`, em pasta.py (manual do SQLite, "PRAGMA synchron
 
 import sqlite3
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import NoReturn
@@ -73,6 +73,16 @@ class Banco(sqlite3.Connection):
 
     def __enter__(self) -> NoReturn:
         raise RuntimeError(SO_TRANSACAO)
+
+
+Bancos = Mapping[str, Banco]  # {nome, como "estoque": o banco dele}
+
+
+def consultar(banco: Banco, consulta: str, **valores: str) -> sqlite3.Cursor:
+    """Como `banco.execute`, mas cada linha se lê pelo nome da coluna, como em linha["total"]."""
+    cursor = banco.cursor()
+    cursor.row_factory = sqlite3.Row
+    return cursor.execute(consulta, valores)
 
 
 def ocupado(erro: Exception) -> bool:

@@ -40,6 +40,6 @@ def a_loja_abre(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[s
                     raise ValueError(f'termine com main("{nome}", TABELAS, OUVE, __doc__)')
     loja = LojaSaga(CODIGO_REAL, DE_UM_PEDIDO["sucesso"])
     loja.rodar(Plano())
-    with em_uma_linha("comum/veredito.py, em PARTES"):
+    with em_uma_linha("comum/partes.py, em PARTES"):
         julgar(loja.bancos, duvidas={}, podem_esperar=True)
     capsys.readouterr()  # o pytest mostraria os `print` desta conferência embaixo da história

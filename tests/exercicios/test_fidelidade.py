@@ -5,8 +5,8 @@ if __name__ == "__main__":
 
 import pytest
 
+from comum.partes import PARTES
 from comum.pedido import novo_pedido
-from comum.veredito import PARTES
 from saga.coreografia import SERVICOS
 from simulacao.casos import PERTO, TODOS, Caso
 from simulacao.correcao import em_uma_linha, exigir_que_de_certo
@@ -18,7 +18,7 @@ def fidelidade_faz_parte_da_loja():
     if "fidelidade" not in SERVICOS:
         pytest.fail("Na tabela EVENTOS, falta um evento publicado por fidelidade.", pytrace=False)
     if "fidelidade" not in PARTES:
-        pytest.fail("Acrescente fidelidade a PARTES, em comum/veredito.py.", pytrace=False)
+        pytest.fail("Acrescente fidelidade a PARTES, em comum/partes.py.", pytrace=False)
 
 
 def test_ana_ganha_um_ponto_a_cada_real():

@@ -302,9 +302,9 @@ def test_os_prints_de_um_servico_so_aparecem_logo_acima_da_historia(maquina):
     "exercicio, arquivo, antes, depois, esperado",
     [
         ("fidelidade", "servico_fidelidade", 'main("fidelidade"', 'main("envio"', "py, no fim"),
-        ("fidelidade", "comum/veredito", 'Parte("pontos"', 'Parte("ponto"', "PARTES: Operat"),
-        ("fidelidade", "comum/veredito", "linha['pontos']", "linha['ponto']", "PARTES: IndexError"),
-        ("fidelidade", "servico_fidelidade", " / 100", "", "100 e 25 pontos"),
+        ("fidelidade", "comum/partes", '"pontos",', '"ponto",', "PARTES: Operat"),
+        ("fidelidade", "comum/partes", "linha['pontos']", "linha['ponto']", "PARTES: IndexError"),
+        ("fidelidade", "servico_fidelidade", " / 100", "", "FALHA: p-1 deveria ter 100 pontos"),
         ("orquestrador", "servico_orquestrador", "o, pedido)", "o, pedido, motivo=None)", "ficado"),
     ],
 )
@@ -316,6 +316,18 @@ def test_um_engano_num_servico_novo_e_dito_sem_traceback(
     tela = conferir(maquina, exercicio, status=1)
     assert esperado in tela
     assert "\nE  " not in tela  # é assim que o pytest marca as linhas de um traceback
+
+
+@pytest.mark.longo
+@pytest.mark.parametrize(
+    "conta, status, dito", [(":total / 100", 0, "2 passed"), (":total", 1, "100 e 25 pontos")]
+)
+def test_sem_deveria_ter_quem_confere_os_pontos_e_o_exercicio(maquina, conta, status, dito):
+    aplicar_gabarito(maquina, "fidelidade")
+    deveria_ter = 'deveria_ter=lambda pedido: f"'
+    maquina.editar("microsservicos/comum/partes.py", deveria_ter, f"# {deveria_ter}")
+    maquina.editar("microsservicos/servico_fidelidade.py", ":total / 100", conta)
+    assert dito in conferir(maquina, "fidelidade", status)
 
 
 # --- o benchmark ---

@@ -6,7 +6,7 @@ from comum.terminal import MORTO
 from programas import ESTOQUE, LANCADOR, MONOLITO, PAGAMENTOS, PEDIDOS, exigir_nesta_ordem
 
 SAGA = f"{LANCADOR} --ate-concluir"
-VEREDITO = "microsservicos/comum/veredito.py"
+PARTES = "microsservicos/comum/partes.py"
 
 
 @pytest.fixture(params=[MONOLITO, SAGA], ids=["2pc", "saga"])
@@ -91,21 +91,21 @@ def test_um_total_que_fica_negativo_reprova(maquina):
 
 
 def test_um_banco_que_falta_em_partes_e_dito_no_lugar_do_tudo_certo(maquina, loja):
-    maquina.editar(VEREDITO, '"envio": Parte(', '# "envio": Parte(')
+    maquina.editar(PARTES, '"envio": Parte(', '# "envio": Parte(')
     veredito = veredito_de(maquina.rodar(loja))
     exigir_nesta_ordem(veredito, "nenhum erro", "Não conferi Envio", "falta 'envio' em PARTES")
     assert "tudo certo" not in veredito
 
 
 def test_um_nome_escrito_de_outro_jeito_em_partes_aparece_nas_duas_grafias(maquina):
-    maquina.editar(VEREDITO, '"envio": Parte(', '"Envio": Parte(')
+    maquina.editar(PARTES, '"envio": Parte(', '"Envio": Parte(')
     exigir_nesta_ordem(veredito_de(maquina.rodar(MONOLITO)), "'envio'", "'Envio'")
 
 
 def test_uma_parte_que_nao_e_da_loja_e_dita_no_lugar_do_tudo_certo(maquina):
     maquina.editar(MONOLITO, '    "envio": envio,\n', "")
     veredito = veredito_de(maquina.rodar(MONOLITO))
-    exigir_nesta_ordem(veredito, "nenhum erro", "PARTES", "Não conferi 'envio'")
+    exigir_nesta_ordem(veredito, "nenhum erro", "PARTES, em comum/partes.py", "Não conferi 'envio'")
     assert "tudo certo" not in veredito
 
 

@@ -3,10 +3,10 @@
 from itertools import pairwise
 from typing import Any, NamedTuple
 
+from comum.partes import unidades
 from comum.pedido import PedidoNovo
 from comum.raias import Passo, Tipo
 from comum.terminal import reais
-from comum.veredito import unidades
 from lados import Lado
 from simulacao.busca import Plano
 from simulacao.loja import Observador

@@ -8,7 +8,8 @@ from itertools import permutations
 from pathlib import Path
 from typing import Literal, NamedTuple
 
-from comum.veredito import estado_em_json, julgar, situacao
+from comum.estado import estado_em_json, situacao
+from comum.veredito import julgar
 from simulacao.busca import Falha, Plano, explorar
 from simulacao.casos import Caso
 from simulacao.loja import LojaSimulada

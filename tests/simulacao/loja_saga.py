@@ -11,9 +11,9 @@ from types import ModuleType
 from typing import Any, NoReturn
 
 from comum.opcoes import QuemCai
+from comum.partes import PARTES
 from comum.pasta import Esquemas
 from comum.raias import Passo, passo_de_queda
-from comum.veredito import PARTES
 from saga.caixa_de_saida import ServicoDePedidos
 from saga.coreografia import EVENTOS, SERVICOS, Evento
 from saga.diagrama import passos_de

@@ -8,8 +8,8 @@ import traceback
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+from comum.estado import situacao
 from comum.raias import Passo
-from comum.veredito import situacao
 from duas_fases.diagrama import COORDENADOR
 from simulacao.busca import Plano
 from simulacao.juiz import Desfecho, desfecho

@@ -5,10 +5,10 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from itertools import groupby
 
+from comum.partes import unidades
 from comum.pedido import PedidoNovo
 from comum.raias import Passo, Raias, Tipo
 from comum.terminal import LARGURA, legivel, reais
-from comum.veredito import unidades
 from simulacao.busca import Falha
 from simulacao.juiz import Historia
 from simulacao.loja import LojaSimulada

@@ -10,8 +10,8 @@ import pytest
 import pagamentos
 import servico_pedidos
 from comum.banco import Banco
+from comum.estado import estado_em_json, situacao
 from comum.opcoes import QuemCai
-from comum.veredito import estado_em_json, situacao
 from duas_fases import coordenador
 from duas_fases.participante import Recusa
 from programas import compra

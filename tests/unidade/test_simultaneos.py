@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from app import participantes_de
-from comum.veredito import situacao
+from comum.estado import situacao
 from duas_fases import coordenador, revezamento
 from duas_fases.rede import Rede
 from pedidos import criar

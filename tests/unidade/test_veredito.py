@@ -4,7 +4,9 @@ import pytest
 
 from app import ESQUEMAS
 from comum.banco import Banco
-from comum.veredito import PARTES, Parte, julgar, partes_de
+from comum.estado import partes_de
+from comum.partes import PARTES, Parte
+from comum.veredito import julgar
 from duas_fases.participante import PROMESSAS
 from duas_fases.travas import TRAVAS
 from saga.servico import RESPOSTAS
@@ -184,7 +186,7 @@ def test_um_pedido_que_chega_no_meio_do_veredito_nao_e_um_erro(bancos, monkeypat
         bancos["envio"].execute("INSERT INTO envios VALUES ('p-2', '', 'despachado')")
         return "2 livros"
 
-    monkeypatch.setitem(PARTES, "estoque", PARTES["estoque"]._replace(por_extenso=chega_outro))
+    monkeypatch.setitem(PARTES, "estoque", PARTES["estoque"]._replace(tem=chega_outro))
     assert julgar(bancos, duvidas={}, podem_esperar=True).erros == []
 
 
@@ -248,19 +250,19 @@ def com_pontos(bancos):
 
 @pytest.mark.parametrize("certo", [0, 0.0])
 def test_a_funcao_de_uma_parte_pode_devolver_um_numero(com_pontos, monkeypatch, certo):
-    parte = Parte("pontos", lambda linha: linha["n"], parte_certa=lambda pedido: certo)
+    parte = Parte("pontos", lambda linha: linha["n"], deveria_ter=lambda pedido: certo)
     monkeypatch.setitem(PARTES, "fidelidade", parte)
     assert "tudo certo" in julgar(com_pontos, duvidas={}, podem_esperar=False).linhas()[0]
 
 
-@pytest.mark.parametrize("por_extenso", [0, "", None])
+@pytest.mark.parametrize("frase", [0, "", None])
 def test_uma_linha_de_um_pedido_cancelado_reprova_diga_a_funcao_o_que_disser(
-    com_pontos, monkeypatch, por_extenso
+    com_pontos, monkeypatch, frase
 ):
-    monkeypatch.setitem(PARTES, "fidelidade", Parte("pontos", lambda linha: por_extenso))
+    monkeypatch.setitem(PARTES, "fidelidade", Parte("pontos", lambda linha: frase))
     com_pontos["pedidos"].execute("UPDATE pedidos SET estado = 'cancelado'")
     erros = julgar(com_pontos, duvidas={}, podem_esperar=False).erros
-    assert ("atomicidade", f"p-1 foi cancelado, e Fidelidade tem {por_extenso}") in erros
+    assert ("atomicidade", f"p-1 foi cancelado, e Fidelidade tem {frase}") in erros
 
 
 def test_quem_nao_foi_conferido_e_dito_tambem_enquanto_um_pedido_espera(com_pontos, capsys):

@@ -1,0 +1,67 @@
+"""Mostra como os pedidos estão e o que os bancos guardam. Quem julga isso é veredito.py."""
+
+import json
+import textwrap
+from collections import Counter
+
+from comum.banco import Bancos
+from comum.partes import PARTES, o_que_tem
+from comum.terminal import LARGURA, POUCOS, abreviar, dizer, reais
+
+
+def mostrar_pedidos(bancos: Bancos, ids: list[str]) -> None:
+    """Mostra como está cada pedido e o que os bancos têm dele ou, se são muitos, só os conta."""
+    if len(ids) > POUCOS:
+        for texto, quantos in Counter(situacao(bancos, id) for id in ids).most_common():
+            dizer(abreviar(f"{quantos:7} {texto}"), "forte")
+        return
+    for id in ids:
+        dizer(abreviar(f"{abreviar(id, 20)} {situacao(bancos, id)}"), "forte")
+        partes = partes_de(bancos, id).items()
+        textos = [f"{nome.capitalize()}: {parte}" for nome, parte in partes]
+        dizer(textwrap.indent(textwrap.fill("; ".join(textos), LARGURA - 4), "    "))
+
+
+def situacao(bancos: Bancos, id: str) -> str:
+    """Devolve o estado do pedido, com o motivo se houver, como "cancelado: saldo insuficiente"."""
+    consulta = "SELECT estado || ifnull(': ' || motivo, '') FROM pedidos WHERE pedido = ?"
+    linha = bancos["pedidos"].execute(consulta, (id,)).fetchone()
+    return str(linha[0]) if linha else "sem registro"
+
+
+def partes_de(bancos: Bancos, id: str) -> dict[str, str]:
+    """Devolve {nome do banco: o que ele guarda deste pedido}, como {"estoque": "2 livros"}."""
+    nomes = [nome for nome in PARTES if nome in bancos]
+    partes = {nome: o_que_tem(bancos, nome, so_de=id).get(id, "nada") for nome in nomes}
+    consulta = "SELECT tipo, sum(total) FROM lancamentos WHERE pedido = ? GROUP BY tipo"
+    somas = dict(bancos["pagamentos"].execute(consulta, (id,)))
+    if "estorno" in somas:
+        estornado = reais(somas.pop("estorno"))
+        cobrado = reais(sum(somas.values()))
+        cobrou = "cobrou" if cobrado == estornado else f"cobrou {cobrado}"
+        partes["pagamentos"] = f"{cobrou} e estornou {estornado}"
+    return partes
+
+
+def pendentes(bancos: Bancos) -> list[str]:
+    """Devolve os ids dos pedidos que ainda não terminaram."""
+    consulta = "SELECT pedido FROM pedidos WHERE estado = 'pendente'"
+    return [id for (id,) in bancos["pedidos"].execute(consulta)]
+
+
+def estado_em_json(bancos: Bancos) -> str:
+    """Devolve o texto de --estado, igual nas duas lojas. Um banco que falta fica sem a chave."""
+    tudo: dict[str, object] = {}
+    if banco := bancos.get("pedidos"):
+        consulta = "SELECT pedido, estado, motivo, total FROM pedidos"
+        tudo["pedidos"] = {
+            id: {"estado": estado, "motivo": motivo, "total": total}
+            for id, estado, motivo, total in banco.execute(consulta)
+        }
+    if banco := bancos.get("estoque"):
+        tudo["produtos"] = dict(banco.execute("SELECT produto, quantidade FROM produtos"))
+    if banco := bancos.get("pagamentos"):
+        tudo["clientes"] = dict(banco.execute("SELECT cliente, saldo FROM clientes"))
+    if banco := bancos.get("envio"):
+        tudo["envios"] = dict(banco.execute("SELECT pedido, situacao FROM envios"))
+    return json.dumps(tudo, sort_keys=True, indent=2, ensure_ascii=False)
