@@ -29,9 +29,10 @@ from saga.coreografia import SERVICOS
 PROGRAMAS = {  # o nome que você digita: o arquivo do programa e as opções dele
     "rabbitmq": ["microsservicos/rabbitmq.py"],
     **{nome: [f"microsservicos/servico_{nome}.py"] for nome in SERVICOS},
+    # Com --sem-pedido, Pedidos não cria um pedido, mas publica os que GRAVAR deixa no banco.
     "pedidos": ["microsservicos/servico_pedidos.py", "--sem-pedido"],
 }
-ENVIAR = ["microsservicos/servico_pedidos.py", "--so-enviar"]
+GRAVAR = ["microsservicos/servico_pedidos.py", "--so-gravar"]
 AJUDA = f"""Digite um nome para matar o programa e de novo para iniciar:
   {" ".join(PROGRAMAS)}
 ou um cenário, para mandar um pedido:
@@ -75,9 +76,9 @@ class Lancador:
         """Roda até um Ctrl-C ou, com --ate-concluir, o último pedido. Devolve o status de saída."""
         dizer("Sou o lançador: digito os comandos por você e não participo da saga.")
 
-        # 1. Mandar um pedido. Ele espera no banco de Pedidos até esse serviço publicá-lo.
+        # 1. Gravar um pedido no banco de Pedidos. Quem o publica é esse serviço, no passo 3.
         if not self.opcoes.sem_pedido:
-            status = self.enviar_primeiro_pedido()
+            status = self.gravar_primeiro_pedido()
             if status != 0:
                 return status
 
@@ -103,11 +104,11 @@ class Lancador:
         # 5. Encerrar tudo e mostrar o veredito.
         return self.encerrar()
 
-    def enviar_primeiro_pedido(self) -> int:
+    def gravar_primeiro_pedido(self) -> int:
         """Repassa a Pedidos as opções de pedido que o lançador recebeu. Devolve o status dele."""
-        dizer("Com --so-enviar, o pedido espera no banco de Pedidos até os serviços rodarem:")
+        dizer("Com --so-gravar, o pedido espera no banco de Pedidos até os serviços rodarem:")
         palavras = palavras_do_pedido(self.opcoes)
-        return self.executar(*ENVIAR, *palavras, com_pipe=self.opcoes.arquivo is None).wait()
+        return self.executar(*GRAVAR, *palavras, com_pipe=self.opcoes.arquivo is None).wait()
 
     def iniciar_servicos(self) -> None:
         """Inicia, em ordem, os que você ainda não iniciou, menos o de um --falha sem QUANDO."""
@@ -174,7 +175,7 @@ class Lancador:
         elif palavra in PROGRAMAS:
             self.iniciar(palavra)
         elif palavra in CENARIOS:
-            self.executar(*ENVIAR, "--cenario", palavra).wait()
+            self.executar(*GRAVAR, "--cenario", palavra).wait()
         elif palavra == "veredito":
             self.relatorio.mostrar_veredito()
         else:

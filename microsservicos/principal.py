@@ -2,7 +2,7 @@
 
 Estoque, Pagamentos e Envio chamam `main`. Pedidos dá os mesmos três passos no fim do arquivo dele,
 porque antes do último ele grava os pedidos novos. O pacote mensageria/ só é importado dentro das
-funções, para --so-enviar rodar sem o pika.
+funções, para --so-gravar rodar sem o pika.
 """
 
 from argparse import Namespace
@@ -60,11 +60,11 @@ def publicar_e_ouvir(servico: Servico, opcoes: Namespace) -> NoReturn:
 # --- a tela e as opções ---
 
 
-def dizer_o_que_gravou(ids: list[str], so_enviar: bool) -> None:
-    """Diz os ids ou, se são muitos, quantos são. Sob o lançador, não diz nada."""
+def dizer_o_que_gravou(ids: list[str], so_gravar: bool) -> None:
+    """Diz os ids ou, se são muitos, quantos são. Sob o lançador, só diz isso com --arquivo."""
     if ids and not DO_LANCADOR:
         gravados = ", ".join(ids) if len(ids) <= POUCOS else f"{len(ids)} pedidos"
-        lembrete = ". Só um Pedidos com esta pasta de dados vai publicar" if so_enviar else ""
+        lembrete = ". Só um Pedidos com esta pasta de dados vai publicar" if so_gravar else ""
         dizer(f"pedidos: gravei {gravados}{lembrete}")
 
 
@@ -90,13 +90,18 @@ def ler_opcoes_de_pedidos(descricao: str) -> tuple[Namespace, list[PedidoNovo]]:
     parser = LinhaDeComando(descricao)
     parser.aceitar_pedidos()
     parser.aceitar_passo()
-    parser.aceitar_modos({"--sem-pedido": "só ouve", "--so-enviar": "só grava o pedido e termina"})
+    parser.aceitar_modos(
+        {
+            "--sem-pedido": "não cria um pedido, mas publica os pendentes e fica ouvindo",
+            "--so-gravar": "só grava o pedido e termina",
+        }
+    )
     parser.set_defaults(falha=None)  # Pedidos não tem --falha
-    opcoes = parser.ler({"--sem-pedido": parser.opcoes_de_pedido, "--so-enviar": ["--passo"]})
+    opcoes = parser.ler({"--sem-pedido": parser.opcoes_de_pedido, "--so-gravar": ["--passo"]})
     if opcoes.arquivo == "-" and opcoes.passo:
         parser.error("--arquivo - não combina com --passo, porque os dois leem a entrada padrão")
     novos = [] if opcoes.sem_pedido else ler_pedidos(opcoes)
-    if not opcoes.so_enviar:
+    if not opcoes.so_gravar:
         conferir_o_pika_e_o_endereco()
     ouvir_entrada(opcoes.passo)
     return opcoes, novos

@@ -72,6 +72,6 @@ if __name__ == "__main__":
     servico = ServicoDePedidos(OUVE, banco, criar)
 
     ids = servico.gravar(novos, sufixo)  # chama `criar` para cada pedido
-    principal.dizer_o_que_gravou(ids, opcoes.so_enviar)
-    if not opcoes.so_enviar:
+    principal.dizer_o_que_gravou(ids, opcoes.so_gravar)
+    if not opcoes.so_gravar:
         principal.publicar_e_ouvir(servico, opcoes)  # ali, `abrir_sagas` publica o pedido.criado

@@ -25,7 +25,7 @@ PEDIDOS = "microsservicos/servico_pedidos.py"
 ESTOQUE = "microsservicos/servico_estoque.py"
 PAGAMENTOS = "microsservicos/servico_pagamentos.py"
 ENVIO = "microsservicos/servico_envio.py"
-ENVIAR = f"{PEDIDOS} --so-enviar"
+GRAVAR = f"{PEDIDOS} --so-gravar"
 PRAZO = 120  # segundos para cada condição; com folga, para que uma máquina lenta não falhe
 
 

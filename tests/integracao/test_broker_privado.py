@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from mensageria.broker_privado import porta_livre
-from programas import ENVIAR, LANCADOR, RABBITMQ, Maquina, esperar, sucessos
+from programas import GRAVAR, LANCADOR, RABBITMQ, Maquina, esperar, sucessos
 from saga.coreografia import SERVICOS
 
 pytestmark = [pytest.mark.longo, pytest.mark.so_linux]
@@ -45,7 +45,7 @@ def test_os_servicos_esperam_um_rabbitmq_que_dorme(isolada):
     servicos = isolada.iniciar_servicos(*SERVICOS)
     (no,) = isolada.processos("beam.smp")
     os.kill(no, signal.SIGSTOP)
-    isolada.rodar(ENVIAR)
+    isolada.rodar(GRAVAR)
     for servico in servicos:
         servico.esperar_linha("esperando o RabbitMQ: a resposta não chegou a tempo")
     os.kill(no, signal.SIGCONT)

@@ -8,8 +8,8 @@ from contextlib import closing
 import pytest
 
 from programas import (
-    ENVIAR,
     ESTOQUE,
+    GRAVAR,
     LANCADOR,
     MONOLITO,
     PEDIDOS,
@@ -21,7 +21,7 @@ from programas import (
 
 COMPRA = {"cliente": "ana", "itens": [{"produto": "livro", "quantidade": 1}], "cep": "01310100"}
 nas_duas_portas = pytest.mark.parametrize(
-    "porta, loja", [(MONOLITO, "monolito"), (ENVIAR, "microsservicos")]
+    "porta, loja", [(MONOLITO, "monolito"), (GRAVAR, "microsservicos")]
 )
 
 # --- os pedidos e as opções ---
@@ -63,8 +63,8 @@ def test_um_id_repetido_e_ignorado_com_um_aviso(maquina, porta, loja):
 @pytest.mark.parametrize(
     "opcoes, gravados", [("", "p-1"), ("--pedidos 2", "p-1, p-2"), ("--pedidos 9", "9 pedidos")]
 )
-def test_so_enviar_diz_o_que_gravou_e_quem_publica(maquina, opcoes, gravados):
-    (linha,) = maquina.rodar(f"{ENVIAR} {opcoes}").splitlines()
+def test_so_gravar_diz_o_que_gravou_e_quem_publica(maquina, opcoes, gravados):
+    (linha,) = maquina.rodar(f"{GRAVAR} {opcoes}").splitlines()
     lembrete = "Só um Pedidos com esta pasta de dados vai publicar"
     assert linha == f"pedidos: gravei {gravados}. {lembrete}"
 
@@ -75,8 +75,8 @@ def test_pedidos_diz_o_que_gravou_mesmo_sem_chegar_ao_rabbitmq(isolada):
 
 
 def test_pedidos_nao_diz_que_gravou_um_id_repetido(maquina):
-    maquina.rodar(f"{ENVIAR} --id meu")
-    assert "gravei" not in maquina.rodar(f"{ENVIAR} --id meu")
+    maquina.rodar(f"{GRAVAR} --id meu")
+    assert "gravei" not in maquina.rodar(f"{GRAVAR} --id meu")
 
 
 def dar_um_cupom(maquina, desconto):
@@ -275,32 +275,32 @@ def trocar_a_tabela_do_nome(maquina):
     maquina.sql("microsservicos/loja", "PRAGMA user_version = 1")
 
 
-@pytest.mark.parametrize("comando", [ENVIAR, f"{LANCADOR} --estado"])
+@pytest.mark.parametrize("comando", [GRAVAR, f"{LANCADOR} --estado"])
 def test_um_nome_danificado_e_recusado_com_o_comando_que_recomeca(maquina, comando):
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     danificar_o_nome(maquina)
     exigir_nesta_ordem(maquina.recusa(comando), "loja.db está danificado", "--limpar")
 
 
 @pytest.mark.parametrize("mexer", [danificar_o_nome, trocar_a_tabela_do_nome])
 def test_limpar_apaga_um_nome_que_nao_consegue_ler(maquina, mexer):
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     mexer(maquina)
     maquina.rodar(f"{LANCADOR} --limpar")
     assert not (maquina.dados / "microsservicos/loja.db").exists()
 
 
 def test_quem_so_mostra_nao_espera_por_quem_tomou_o_arquivo_do_nome(maquina):
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     with closing(sqlite3.connect(maquina.dados / "microsservicos/loja.db")) as outro_programa:
         outro_programa.executescript("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE")
         assert "outro programa está usando" in maquina.recusa(f"{LANCADOR} --estado")
 
 
 def test_sem_a_tabela_do_nome_uma_linha_avisa_e_o_programa_segue(maquina):
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     trocar_a_tabela_do_nome(maquina)
-    assert maquina.rodar(ENVIAR).count("o SQL do código mudou") == 1
+    assert maquina.rodar(GRAVAR).count("o SQL do código mudou") == 1
     assert list(maquina.fins()) == ["p-1", "p-2"]
 
 
@@ -333,9 +333,9 @@ def test_sem_o_pika_o_programa_diz_como_instalar(maquina, programa):
         assert conselho in linha
 
 
-def test_so_enviar_nao_precisa_do_pika(maquina):
+def test_so_gravar_nao_precisa_do_pika(maquina):
     maquina.rodar_antes("import sys; sys.modules['pika'] = None")
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     assert maquina.fins() == {"p-1": "pendente"}
 
 

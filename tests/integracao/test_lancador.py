@@ -11,8 +11,8 @@ from types import SimpleNamespace
 import pytest
 
 from programas import (
-    ENVIAR,
     ESTOQUE,
+    GRAVAR,
     LANCADOR,
     PEDIDOS,
     Maquina,
@@ -173,7 +173,7 @@ def sem_o_banco_de_pedidos(tmp_path_factory, request):
 
 
 @pytest.mark.parametrize(
-    "comando", [f"{LANCADOR} --ate-concluir", ENVIAR, PEDIDOS, f"{PEDIDOS} --sem-pedido"]
+    "comando", [f"{LANCADOR} --ate-concluir", GRAVAR, PEDIDOS, f"{PEDIDOS} --sem-pedido"]
 )
 def test_ninguem_recria_o_banco_de_pedidos_que_sumiu(maquina, sem_o_banco_de_pedidos, comando):
     shutil.copytree(sem_o_banco_de_pedidos, maquina.dados)
@@ -212,7 +212,7 @@ def test_com_passo_um_pedido_cabe_na_tela(passo_a_passo):
 
 
 def test_antes_do_primeiro_comando_uma_linha_diz_onde_o_pedido_espera(passo_a_passo):
-    exigir_nesta_ordem(passo_a_passo.tela, "espera no banco de Pedidos", "pedidos.py --so-enviar")
+    exigir_nesta_ordem(passo_a_passo.tela, "espera no banco de Pedidos", "pedidos.py --so-gravar")
 
 
 def test_sob_o_lancador_pedidos_nao_diz_o_que_gravou(passo_a_passo):
@@ -224,7 +224,7 @@ def test_com_passo_o_fim_da_entrada_mostra_o_que_os_bancos_guardam(passo_a_passo
 
 
 def test_uma_falha_nao_cai_sobre_um_pedido_antigo(maquina):
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     assert "--ate-concluir" in maquina.recusa(f"{LANCADOR} --falha pagamentos:antes-de-gravar")
     assert maquina.fins() == {"p-1": "pendente"}
 

@@ -12,7 +12,7 @@ from contextlib import closing
 import pytest
 
 from comum.terminal import MORTO
-from programas import ENVIAR, ESTOQUE, LANCADOR, PAGAMENTOS, PEDIDOS, exigir_nesta_ordem
+from programas import ESTOQUE, GRAVAR, LANCADOR, PAGAMENTOS, PEDIDOS, exigir_nesta_ordem
 from saga.coreografia import SERVICOS
 
 com_e_sem_a_variavel = pytest.mark.parametrize(
@@ -60,7 +60,7 @@ def test_carla_recebe_o_estorno_mesmo_que_outro_pagamentos_apareca(maquina, loja
 @com_e_sem_a_variavel
 def test_outro_banco_e_mandado_embora_com_o_primeiro_no_ar(maquina, loja, rabbitmq, com_loja):
     no_computador(maquina, "davi").iniciar(PAGAMENTOS, ate="ouvindo a fila")
-    no_computador(maquina, "eva").rodar(ENVIAR)  # a pasta de Eva ganha o nome da loja
+    no_computador(maquina, "eva").rodar(GRAVAR)  # a pasta de Eva ganha o nome da loja
     maquina.ambiente["LOJA"] = loja if com_loja else ""
     exigir_que_seja_mandado_embora(maquina, PAGAMENTOS)
 
@@ -75,7 +75,7 @@ def test_um_arquivo_novo_na_mesma_pasta_e_outro_banco(maquina, loja, rabbitmq):
 @pytest.mark.longo
 def test_um_segundo_pedidos_nao_publica_o_pedido_dele(maquina, loja, canal):
     no_computador(maquina, "davi").iniciar_servicos("pedidos")
-    no_computador(maquina, "eva").rodar(ENVIAR)
+    no_computador(maquina, "eva").rodar(GRAVAR)
     exigir_que_seja_mandado_embora(maquina, f"{PEDIDOS} --sem-pedido")
     assert canal.queue_declare(f"{loja}.estoque", passive=True).method.message_count == 0
 
@@ -93,21 +93,21 @@ def test_um_rabbitmq_que_perdeu_a_fila_aprende_de_novo_qual_e_o_banco(maquina, l
 
 @com_e_sem_a_variavel
 def test_o_id_termina_com_uma_parte_sorteada(maquina, loja, com_loja):
-    maquina.rodar(f"{ENVIAR} --id meu")  # a pasta ganha o nome da loja
+    maquina.rodar(f"{GRAVAR} --id meu")  # a pasta ganha o nome da loja
     maquina.ambiente["LOJA"] = loja if com_loja else ""
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     assert re.fullmatch("p-2-[0-9a-f]{4}", list(maquina.fins())[-1])
 
 
 def test_uma_loja_com_cara_de_nome_sorteado_tambem_e_uma_sala(maquina):
     for nome in "loja-3f9c1a", "":
         maquina.ambiente["LOJA"] = nome
-        maquina.rodar(ENVIAR)
+        maquina.rodar(GRAVAR)
     assert list(maquina.fins())[-1].startswith("p-2-")
 
 
 def test_um_id_que_o_aluno_escolheu_fica_como_esta(maquina, loja):
-    maquina.rodar(f"{ENVIAR} --id meu --pedidos 2")
+    maquina.rodar(f"{GRAVAR} --id meu --pedidos 2")
     assert list(maquina.fins()) == ["meu-1", "meu-2"]
 
 
@@ -119,7 +119,7 @@ def dar_uma_aula(maquina, canal, computadores, cenario):
     servicos = [
         no_computador(maquina, aluno).iniciar_servico(nome) for nome, aluno in computadores.items()
     ]
-    no_computador(maquina, computadores["pedidos"]).rodar(f"{ENVIAR} --cenario {cenario}")
+    no_computador(maquina, computadores["pedidos"]).rodar(f"{GRAVAR} --cenario {cenario}")
     maquina.esperar_fim()
     for servico in servicos:
         servico.esperar_linha("ouvindo a fila")  # senão, ele ainda declararia as filas
@@ -169,20 +169,20 @@ def estado(maquina):
 
 @com_e_sem_a_variavel
 def test_o_estado_so_tem_os_bancos_desta_pasta(maquina, loja, com_loja):
-    maquina.rodar(f"{ENVIAR} --id meu")
+    maquina.rodar(f"{GRAVAR} --id meu")
     maquina.ambiente["LOJA"] = loja if com_loja else ""
     bancos, _ = estado(maquina)
     assert bancos == {"pedidos": {"meu": {"estado": "pendente", "motivo": None, "total": 10000}}}
 
 
 def test_uma_linha_diz_que_bancos_o_estado_mostra_e_onde_eles_estao_em_dia(maquina, loja):
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     _, aviso = estado(maquina)
     assert aviso == "Bancos desta pasta: pedidos. Cada um só está em dia onde o serviço roda\n"
 
 
 def test_fora_de_uma_sala_um_banco_que_falta_aparece_com_os_dados_iniciais(maquina):
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     bancos, aviso = estado(maquina)
     assert (bancos["produtos"]["livro"], aviso) == (100, "")
 
@@ -212,20 +212,20 @@ def test_so_com_dados_o_lancador_tambem_nao_inicia_nem_grava_nada(de_estoque):
 
 
 def test_numa_sala_o_banco_de_pedidos_pode_nascer_ao_lado_de_um_que_ja_respondeu(de_estoque):
-    de_estoque.rodar(ENVIAR)
+    de_estoque.rodar(GRAVAR)
     assert list(de_estoque.fins().values()) == ["pendente"]
 
 
 @com_e_sem_a_variavel
 def test_limpar_nao_apaga_nada_e_pede_um_nome_novo(maquina, loja, com_loja):
-    maquina.rodar(f"{ENVIAR} --id p-1")
+    maquina.rodar(f"{GRAVAR} --id p-1")
     maquina.ambiente["LOJA"] = loja if com_loja else ""
     assert "nome novo em LOJA e não use --dados" in maquina.recusa(f"{LANCADOR} --limpar")
     assert maquina.fins() == {"p-1": "pendente"}
 
 
 def test_um_arquivo_do_nome_ocupado_nao_faz_limpar_esquecer_a_sala(maquina, loja):
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     maquina.ambiente["LOJA"] = ""
     with closing(sqlite3.connect(maquina.dados / "microsservicos/loja.db")) as outro_programa:
         outro_programa.executescript("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE")
@@ -235,15 +235,15 @@ def test_um_arquivo_do_nome_ocupado_nao_faz_limpar_esquecer_a_sala(maquina, loja
 
 @com_e_sem_a_variavel
 def test_o_conselho_para_um_banco_danificado_e_um_nome_novo(maquina, loja, com_loja):
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     (maquina.dados / "microsservicos/estoque.db").write_text("isto não é um banco", "utf-8")
     maquina.ambiente["LOJA"] = loja if com_loja else ""
     exigir_nesta_ordem(maquina.recusa(ESTOQUE), "danificado", "nome novo em LOJA")
 
 
-@pytest.mark.parametrize("comando", [ENVIAR, ESTOQUE, f"{LANCADOR} --estado"])
+@pytest.mark.parametrize("comando", [GRAVAR, ESTOQUE, f"{LANCADOR} --estado"])
 def test_a_pasta_de_outra_loja_e_recusada(maquina, loja, comando):
-    maquina.rodar(f"{ENVIAR} --id p-1")
+    maquina.rodar(f"{GRAVAR} --id p-1")
     maquina.ambiente["LOJA"] = "outra"
     assert f"é da loja {loja}" in maquina.recusa(comando)
     assert list(maquina.fins()) == ["p-1"]

@@ -8,7 +8,7 @@ import pytest
 from pika import BasicProperties
 
 from comum.terminal import MORTO
-from programas import ENVIAR, ENVIO, ESTOQUE, LANCADOR, PEDIDOS, esperar, sucessos
+from programas import ENVIO, ESTOQUE, GRAVAR, LANCADOR, PEDIDOS, esperar, sucessos
 from saga.coreografia import SERVICOS
 
 pytestmark = pytest.mark.usefixtures("rabbitmq")
@@ -66,7 +66,7 @@ def test_no_seu_terminal_um_servico_so_cai_num_evento_a_que_nao_respondeu(maquin
     maquina.iniciar(PEDIDOS)
     maquina.rodar(f"{ESTOQUE} --falha antes-de-responder", MORTO)
     estoque = maquina.iniciar(f"{ESTOQUE} --falha antes-de-gravar", ate=r"estoque.reservado\*")
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     assert re.search("^p-2 .*Estoque cai", maquina.terminar(estoque, MORTO), re.M)
 
 
@@ -102,7 +102,7 @@ def test_kill_com_a_fila_cheia_nao_perde_nem_repete_nada(maquina, mortes):
     servicos = dict(zip(SERVICOS, maquina.iniciar_servicos(*SERVICOS)))
     for nome in islice(cycle(SERVICOS), mortes):
         setas = len(servicos[nome].linhas_com("[◄►]"))
-        maquina.rodar(f"{ENVIAR} --pedidos 300")
+        maquina.rodar(f"{GRAVAR} --pedidos 300")
         servicos[nome].esperar_linha("[◄►]", vezes=setas + 1)  # desenha logo antes de publicar
         servicos[nome].matar()
         servicos[nome] = maquina.iniciar_servico(nome)
@@ -113,7 +113,7 @@ def test_kill_com_a_fila_cheia_nao_perde_nem_repete_nada(maquina, mortes):
 def test_duas_copias_de_cada_servico_dividem_os_mesmos_bancos(maquina):
     maquina.abastecer(LANCADOR)
     maquina.iniciar_servicos(*SERVICOS, *SERVICOS)
-    maquina.rodar(f"{ENVIAR} --pedidos 300")  # os dois Pedidos publicam cada um
+    maquina.rodar(f"{GRAVAR} --pedidos 300")  # os dois Pedidos publicam cada um
     maquina.esperar_fim()
     assert maquina.vendas() == sucessos(300)
 
@@ -121,7 +121,7 @@ def test_duas_copias_de_cada_servico_dividem_os_mesmos_bancos(maquina):
 def test_se_as_filas_somem_o_pedido_termina_assim_mesmo(maquina, canal):
     pedidos, *_ = maquina.iniciar_servicos("pedidos", "estoque", "pagamentos")
     nome = nome_da_loja(pedidos)
-    maquina.rodar(ENVIAR)
+    maquina.rodar(GRAVAR)
     esperar_mensagens(canal, f"{nome}.envio", 1)
     for servico in "envio", "pedidos":
         canal.queue_delete(f"{nome}.{servico}")
