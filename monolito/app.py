@@ -132,7 +132,8 @@ def conduzir_ao_mesmo_tempo(
 def ocupar(pasta: Pasta) -> Banco:
     """Garante que só este programa conduz pedidos na pasta, ou o encerra.
 
-    Devolve um banco vazio, com uma transação aberta. Ela acaba com o programa, mesmo num `kill -9`.
+    Devolve um banco vazio, com uma transação aberta, que barra os outros programas. Ela termina
+    sozinha quando este programa morre, mesmo num `kill -9`.
     """
     with pasta.explicar_erros(pasta.caminho / EM_USO):
         pasta.caminho.mkdir(parents=True, exist_ok=True)

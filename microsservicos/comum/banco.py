@@ -37,7 +37,11 @@ def transacao(banco: "Banco") -> Iterator[None]:
 
 
 class Banco(sqlite3.Connection):
-    """Uma conexão do sqlite3 que levanta RuntimeError se alguém encerra a transação no meio."""
+    """Uma conexão do sqlite3 que ajuda a não encerrar uma transação no meio.
+
+    `with banco` e, dentro de uma transação, `commit`, `rollback` e `executescript` levantam
+    RuntimeError. Um COMMIT escrito em SQL, como em `banco.execute("COMMIT")`, não é barrado.
+    """
 
     def __init__(self, arquivo: Path | str = ":memory:"):
         # No monolito, as threads dos pedidos usam a mesma conexão, uma de cada vez.
