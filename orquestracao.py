@@ -269,7 +269,7 @@ def ler_opcoes() -> Namespace:
             "--estado": de_rodar,
             "--limpar": de_rodar,
             "--sem-pedido": parser.opcoes_de_pedido,
-            "--ate-concluir": ["--falha", "--passo"],  # os dois precisam do teclado, que ele não lê
+            "--ate-concluir": ["--falha", "--passo"],  # --ate-concluir não lê o teclado
         }
     )
 

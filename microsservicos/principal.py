@@ -61,7 +61,10 @@ def publicar_e_ouvir(servico: Servico, opcoes: Namespace) -> NoReturn:
 
 
 def dizer_o_que_gravou(ids: list[str], so_gravar: bool) -> None:
-    """Diz os ids ou, se são muitos, quantos são. Sob o lançador, só diz isso com --arquivo."""
+    """Diz os ids ou, se são muitos, quantos são.
+
+    Sob o lançador, não diz nada, a não ser com --arquivo, em que DO_LANCADOR fica desligado.
+    """
     if ids and not DO_LANCADOR:
         gravados = ", ".join(ids) if len(ids) <= POUCOS else f"{len(ids)} pedidos"
         lembrete = ". Só um Pedidos com esta pasta de dados vai publicar" if so_gravar else ""

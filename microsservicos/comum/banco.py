@@ -39,8 +39,8 @@ def transacao(banco: "Banco") -> Iterator[None]:
 class Banco(sqlite3.Connection):
     """Uma conexão do sqlite3 que ajuda a não encerrar uma transação no meio.
 
-    `with banco` e, dentro de uma transação, `commit`, `rollback` e `executescript` levantam
-    RuntimeError. Um COMMIT escrito em SQL, como em `banco.execute("COMMIT")`, não é barrado.
+    Dentro de uma transação, `commit`, `rollback` e `executescript` levantam RuntimeError, e
+    `with banco` levanta esse erro sempre. Um COMMIT em SQL, com `banco.execute`, não é barrado.
     """
 
     def __init__(self, arquivo: Path | str = ":memory:"):

@@ -1,4 +1,4 @@
-"""A parte de um pedido é o que um banco guarda dele. Este arquivo diz cada parte numa frase:
+"""A parte de um pedido é o que um banco guarda dele. Este arquivo descreve cada parte numa frase:
 
     Estoque      "2 livros"
     Pagamentos   "R$ 100,00 de ana"
@@ -6,7 +6,9 @@
 
 Para conferir uma parte, o veredito compara duas frases: a do que o banco tem e a do que ele deveria
 ter. Por isso, a frase precisa dizer tudo o que você quer conferir. O CEP, por exemplo, não está em
-"um pacote", e então não é conferido. Para pôr um serviço novo no veredito, acrescente-o a PARTES.
+"um pacote", e fica sem conferir.
+
+Para pôr um serviço novo no veredito, acrescente-o a PARTES.
 """
 
 import json
@@ -62,7 +64,7 @@ def pacote(envio: Any) -> str:
     return f"uma linha {envio['situacao']!r} em envios"
 
 
-# A chave é o nome do banco. Cada banco entra uma vez só, pois uma chave repetida apaga a primeira.
+# Uma linha para cada banco, com o nome dele como chave. Uma chave repetida substitui a primeira.
 PARTES = {
     "estoque": Parte("reservas", tem=unidades, deveria_ter=itens, invariante="estoque"),
     "pagamentos": Parte("cobrancas", tem=cobranca, deveria_ter=cobranca, invariante="dinheiro"),
@@ -86,7 +88,10 @@ def o_que_tem(bancos: Bancos, nome: str, so_de: str = "") -> Guardado:
 
 
 def o_que_deveria_ter(nome: str, pedido: Any) -> str | None:
-    """Devolve a frase certa do banco `nome` para esta linha de `pedidos`, ou None se não há uma."""
+    """Devolve a frase certa do banco `nome` para esta linha de `pedidos`.
+
+    Devolve None se a Parte desse banco não tem `deveria_ter`.
+    """
     parte = PARTES[nome]
     return _texto(parte.deveria_ter(pedido)) if parte.deveria_ter else None
 

@@ -165,7 +165,7 @@ def _em_uso(arquivo: Path) -> bool:
         with closing(Banco(arquivo)) as banco:
             banco.executescript("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE")
     except sqlite3.DatabaseError as erro:
-        return ocupado(erro)  # um banco danificado pode ser apagado
+        return ocupado(erro)  # um banco danificado não conta como em uso
     return False
 
 

@@ -5,6 +5,8 @@
     atomicidade  um pedido concluído tem a sua parte em todos os bancos, e um cancelado, em nenhum
     término      todo pedido que a loja recebeu terminou, e ninguém ficou em dúvida sobre ele
 
+Além disso, nenhuma quantidade, saldo ou total fica abaixo de zero.
+
 A parte de um pedido é o que um banco guarda dele, como "2 livros". Para pôr um serviço novo no
 veredito, você só mexe em PARTES, que está em partes.py.
 
@@ -12,9 +14,9 @@ O veredito tem limites:
 
 - Ele não conhece as regras da loja, então não sabe se um preço, uma recusa ou um CEP está certo.
 - Ele aceita a coluna `inicial` como está.
-- PARTES tem uma tabela só de cada banco. Se você acrescenta outra tabela ou uma coluna a um banco
-  que já é conferido, ele não olha para ela, e ainda pode dizer "tudo certo".
-- Se um serviço só age depois de pedido.concluido, a atomicidade falha enquanto ele não agir.
+- PARTES só tem uma tabela por banco. O veredito ignora uma tabela ou uma coluna que você acrescente
+  a um banco já conferido, e ainda pode dizer "tudo certo".
+- Se um serviço só age depois de pedido.concluido, a atomicidade falha até esse serviço agir.
 """
 
 import sqlite3
@@ -71,9 +73,13 @@ def julgar(
     podem_esperar: se um pedido pendente ou em dúvida é aceitável, como depois de um --falha.
     recebidos: os ids dos pedidos que a loja recebeu, e que por isso têm de estar em `pedidos`.
     """
-    # A saga pode estar rodando, então lemos os pedidos antes das partes. Nela, as partes de um
-    # pedido que já terminou não mudam mais. (No 2PC, a de quem está em dúvida ainda pode mudar.)
-    esperando = dict.fromkeys(duvidas, "em dúvida") | dict.fromkeys(pendentes(bancos), "pendente")
+    esperando = {id: "em dúvida" for id in duvidas}
+    for id in pendentes(bancos):
+        esperando[id] = "pendente"
+
+    # A saga pode estar rodando, então lemos os pedidos antes das partes. Se um pedido já tinha
+    # terminado, todos os passos da saga dele já estavam gravados. (No 2PC, quem está em dúvida
+    # ainda pode gravar a sua parte.)
     pedidos = consultar(bancos["pedidos"], "SELECT * FROM pedidos").fetchall()
 
     erros = list(_erros_nos_pedidos(pedidos, recebidos))
@@ -124,7 +130,7 @@ def _erros_no_estoque(bancos: Bancos) -> Iterator[Erro]:
 
 def _erros_no_dinheiro(bancos: Bancos) -> Iterator[Erro]:
     # O que saiu do saldo de um cliente é o que os pedidos dele pagaram. `cobrancas` é uma view
-    # (uma consulta com nome) sobre `lancamentos`, que já desconta os estornos.
+    # (uma consulta com nome) que soma os `lancamentos`, já descontados os estornos.
     consulta = """
         SELECT c.cliente, c.inicial - c.saldo, ifnull(sum(cob.total), 0)
           FROM clientes c LEFT JOIN cobrancas cob ON c.cliente = cob.cliente

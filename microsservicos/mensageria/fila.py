@@ -1,7 +1,7 @@
 """Como um serviço usa o RabbitMQ: publicar, receber e dar o ack.
 
-Os tutoriais do RabbitMQ usam a BlockingConnection do pika, que está obsoleta e será removida na
-versão 2.0. Por isso usamos a Connection, em que outra thread chama `_ao_chegar` a cada mensagem.
+Os tutoriais do RabbitMQ usam a BlockingConnection, que está obsoleta e será removida no pika 2.0.
+Por isso usamos a Connection, em que outra thread chama `_ao_chegar` a cada mensagem.
 """
 
 import json

@@ -80,7 +80,7 @@ class LojaSimulada(ABC):
 
     def recomecar(self, plano: Plano, observador: Observador) -> None:
         """Volta ao instante antes do primeiro pedido."""
-        random.seed(0)  # uma história roda de novo para ser contada, e precisa sortear o mesmo
+        random.seed(0)  # para ser contada, a história roda de novo, com os mesmos sorteios
         self.plano = plano
         self.observador = observador
         self.excecao: BaseException | None = None  # a que encerrou um programa
