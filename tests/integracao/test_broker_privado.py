@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from mensageria.broker_privado import porta_livre
-from programas import GRAVAR, LANCADOR, RABBITMQ, Maquina, esperar, sucessos
+from programas import GRAVAR, LANCADOR, RABBITMQ, Maquina, esperar, exigir_nesta_ordem, sucessos
 from saga.coreografia import SERVICOS
 
 pytestmark = [pytest.mark.longo, pytest.mark.so_linux]
@@ -53,15 +53,36 @@ def test_os_servicos_esperam_um_rabbitmq_que_dorme(isolada):
     assert isolada.vendas() == sucessos(1)
 
 
-def test_se_o_rabbitmq_emprestado_e_desligado_iniciar_rabbitmq_py_de_novo_liga_outro(isolada):
-    dono = isolada.iniciar(RABBITMQ, ate="pronto")
-    lancador = isolada.iniciar(f"{LANCADOR} --sem-pedido", ate="envio: ouvindo")
-    assert lancador.linhas_com("se ele for desligado, inicie rabbitmq.py de novo")
-    dono.matar()
-    esperar(lambda: not isolada.processos("beam.smp"), "o fim do nó")
-    for palavra in "sucesso", "rabbitmq", "rabbitmq":
-        lancador.digitar(palavra)
-    lancador.esperar_linha("pedido.concluido")
+# --- o RabbitMQ de outro é desligado, e o lançador liga o dele ---
+
+
+@pytest.fixture(scope="module")
+def troca(tmp_path_factory):
+    """A tela do lançador. Você mata o rabbitmq.py que só usava um nó e, no fim, o que ligou um."""
+    with Maquina(tmp_path_factory.mktemp("troca")) as maquina:
+        maquina.ambiente["RABBITMQ_URL"] = f"amqp://localhost:{porta_livre()}/"
+        dono = maquina.iniciar(RABBITMQ, ate="pronto")
+        lancador = maquina.iniciar(f"{LANCADOR} --sem-pedido", ate="envio: ouvindo")
+        dono.matar()
+        esperar(lambda: not maquina.processos("beam.smp"), "o fim do nó")
+        lancador.digitar("sucesso")
+        lancador.digitar("rabbitmq", ate="rabbitmq.py morreu")
+        lancador.digitar("rabbitmq", ate="rabbitmq: pronto")
+        lancador.esperar_linha("pedido.concluido")
+        lancador.digitar("rabbitmq")
+        lancador.digitar("veredito", ate="^Veredito")  # ele obedece na ordem em que você digita
+        return lancador.tela
+
+
+def test_se_o_rabbitmq_emprestado_e_desligado_iniciar_rabbitmq_py_de_novo_liga_outro(troca):
+    conselho = "se ele for desligado, inicie rabbitmq.py de novo"
+    exigir_nesta_ordem(troca, conselho, "ligando um em", "pedido.concluido")
+
+
+def test_o_lancador_so_diz_que_nao_desliga_o_rabbitmq_se_nao_foi_ele_que_o_ligou(troca):
+    _, do_emprestado, do_proprio = troca.split("rabbitmq.py morreu")
+    assert "não desliga" in do_emprestado
+    assert "não desliga" not in do_proprio
 
 
 # --- estes testes dividem um nó ---

@@ -80,6 +80,32 @@ def test_a_morte_do_lancador_leva_todos(maquina):
     esperar(lambda: not maquina.processos(), "o fim de todos os programas")
 
 
+# --- um RabbitMQ que já estava ligado ---
+
+
+@pytest.fixture(scope="module")
+def duas_mortes(tmp_path_factory):
+    """A tela de um lançador em que você mata Envio e depois rabbitmq.py."""
+    with Maquina(tmp_path_factory.mktemp("mortes")) as maquina:
+        lancador = maquina.iniciar(f"{LANCADOR} --sem-pedido", ate="envio: ouvindo")
+        lancador.digitar("envio")
+        lancador.digitar("rabbitmq")
+        lancador.digitar("veredito", ate="^Veredito")  # ele obedece na ordem em que você digita
+        return lancador.tela
+
+
+def test_duas_linhas_dizem_que_matar_rabbitmq_py_nao_desliga_o_rabbitmq_de_outro(duas_mortes):
+    _, depois = duas_mortes.split("rabbitmq.py morreu")
+    (aviso,) = re.findall("^Isso não desliga um RabbitMQ.*\n.*", depois, re.M)
+    exigir_nesta_ordem(aviso, "não ligou", '"O RabbitMQ perde tudo"', "tests/aula/README.md")
+    assert cabe_na_tela(aviso)
+
+
+def test_a_morte_de_um_servico_nao_traz_o_aviso_sobre_o_rabbitmq(duas_mortes):
+    antes, _ = duas_mortes.split("rabbitmq.py morreu")
+    assert "envio morreu" in antes and "não desliga" not in antes
+
+
 # --- um terminal que ficou aberto ---
 
 
