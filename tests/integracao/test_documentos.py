@@ -10,6 +10,7 @@ import pytest
 
 from comum.pasta import RAIZ
 from comum.terminal import MORTO
+from mensageria.broker_privado import porta_livre
 from programas import LANCADOR, PRAZO, esperar
 
 COM_COMANDOS = [
@@ -24,6 +25,7 @@ DOCUMENTOS = [*COM_COMANDOS, INSTALACAO, ".github/CONTRIBUTING.md", ".gabarito/r
 BLOCO = re.compile(r"^```sh\n(.*?)^```\n(?:```text\n(.*?)^```)?", re.M | re.S)
 NA_PROSA = re.compile(r"^Agora rode `python .*?\n\n", re.M | re.S)  # um parágrafo do README
 SEM_CODIGO = re.compile(r'^ *(#.*|"""[\s\S]*?""")?\n', re.M)  # um trecho pode pular essas linhas
+PYTHON = re.compile(r"\bpython3? ")  # antes vêm as variáveis do comando, e depois, os argumentos
 INSTALAR = "sh microsservicos/instalar.sh && .venv/bin/"  # .ci/run é quem roda o instalador
 NUMA_SALA = "### Uma loja em quatro computadores"  # daqui em diante, é com test_laboratorio.py
 
@@ -82,15 +84,17 @@ class Leitor:
         if re.search(f"{LANCADOR}|microsservicos/", comandos):
             self.encerrar_a_saga()
         for linha in comandos.splitlines():
-            programa, *argumentos = linha.removeprefix(INSTALAR).split()
-            if programa in ("python", "python3"):
-                self.rodar(argumentos, linha)
+            if PYTHON.search(linha):
+                self.rodar(linha.removeprefix(INSTALAR))
             else:
                 self.digitar_no_lancador(linha)
 
-    def rodar(self, argumentos, linha):
+    def rodar(self, linha):
         """Roda um comando até o fim ou, se é um que fica rodando, só o inicia."""
-        programa = self.maquina.executar(sys.executable, *argumentos)
+        variaveis, argumentos = PYTHON.split(linha)
+        variaveis = variaveis.replace(":5673/", f":{porta_livre()}/")
+        comando = ["env", *variaveis.split(), sys.executable, *argumentos.split()]
+        programa = self.maquina.executar(*comando)
         da_saga = re.search(f"{LANCADOR}|microsservicos/", linha)
         if da_saga and not re.search("limpar|concluir", linha):
             self.rodando.append(programa)
@@ -154,8 +158,7 @@ def com_ensaio(texto):
 @pytest.mark.parametrize("documento", COM_COMANDOS)
 def test_os_comandos_rodam_e_mostram_o_que_o_documento_diz(isolada, documento):
     isolada.copiar_projeto()
-    if documento != "tests/aula/README.md":  # a aula mata o RabbitMQ, então liga o dela
-        isolada.iniciar("microsservicos/rabbitmq.py", ate="pronto")
+    isolada.iniciar("microsservicos/rabbitmq.py", ate="pronto")  # como o que o Debian deixa ligado
     texto, _, _ = (RAIZ / documento).read_text("utf-8").partition(NUMA_SALA)
     if documento == "monolito/README.md":
         texto = com_ensaio(texto)
