@@ -59,8 +59,8 @@ def conferir_antes_de_iniciar(opcoes: Namespace, pasta: Pasta) -> None:
 def avisar_dos_bancos_em_uso(arquivos: list[str]) -> None:
     """Só avisa, sem encerrar, porque quem abriu um banco pode ser também o DB Browser."""
     if arquivos:
-        efeito = "Se for um serviço em outro terminal, ele segue atendendo quando o daqui cair."
-        dizer(f"Atenção: outro programa usa {', '.join(arquivos)}.\n{efeito}", "forte")
+        conselho = "Feche-o, porque um serviço em outro terminal pode atender no lugar do daqui."
+        dizer(f"Atenção: outro programa usa {', '.join(arquivos)}.\n{conselho}", "forte")
 
 
 def ha_pendentes(pasta: Pasta) -> bool:

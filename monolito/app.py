@@ -76,6 +76,8 @@ def atender(pedidos_novos: list[PedidoNovo], pasta: Pasta, opcoes: Namespace) ->
     participantes = [ParticipanteNaRede(quem, rede) for quem in locais]
     log = LogComPassos(pasta.caminho / LOG, rede)
     log.abrir()
+    if opcoes.passo:
+        dizer("Com --passo, tecle Enter para dar cada passo")
     if rede.fora_do_ar:
         dizer(f"{rede.fora_do_ar.capitalize()} está fora do ar desde o começo", "vermelho")
 

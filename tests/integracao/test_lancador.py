@@ -112,7 +112,7 @@ def test_a_morte_de_um_servico_nao_traz_o_aviso_sobre_o_rabbitmq(duas_mortes):
 def test_o_aviso_de_um_servico_esquecido_vem_depois_dos_comandos_e_a_loja_segue(maquina):
     maquina.iniciar_servicos("pagamentos")
     tela = maquina.iniciar(f"{LANCADOR} --falha pagamentos", ate="pedido.concluido").tela
-    aviso = "outro programa usa pagamentos.db.", "outro terminal, ele segue atendendo"
+    aviso = "outro programa usa pagamentos.db.", "Feche-o", "outro terminal pode atender"
     exigir_nesta_ordem(tela, "fora do ar", "servico_envio.py", *aviso, "pedido.concluido")
 
 

@@ -56,6 +56,17 @@ def test_passo_da_um_passo_por_enter_ate_a_entrada_acabar(maquina, opcoes):
     assert [passo.split()[1] for passo in passos_desenhados(tela)] == ["1", "2", "3"]
 
 
+@pytest.mark.parametrize("opcoes", ["--recuperar", "--sem-recuperar"])
+def test_com_passo_a_primeira_linha_manda_teclar_enter(maquina, opcoes):
+    maquina.rodar(f"{MONOLITO} --cair-em 9", MORTO)  # para a recuperação também ter um desenho
+    monolito = maquina.iniciar(f"{MONOLITO} --passo {opcoes}", ate="^p-")
+    assert "tecle Enter" in monolito.tela.splitlines()[0]
+
+
+def test_sem_passo_a_tela_nao_fala_em_enter(maquina):
+    assert "Enter" not in maquina.rodar(MONOLITO)
+
+
 @pytest.mark.parametrize(
     "passo, fim, vendas", [(8, "sem decisão no log", 0), (9, "concluido", 1), (13, "concluido", 1)]
 )
