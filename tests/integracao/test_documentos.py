@@ -11,7 +11,7 @@ import pytest
 from comum.pasta import RAIZ
 from comum.terminal import MORTO
 from mensageria.broker_privado import porta_livre
-from programas import LANCADOR, PRAZO, esperar
+from programas import LANCADOR, MONOLITO, PEDIDOS, PRAZO, esperar
 
 COM_COMANDOS = [
     "README.md",
@@ -25,6 +25,7 @@ DOCUMENTOS = [*COM_COMANDOS, INSTALACAO, ".github/CONTRIBUTING.md", ".gabarito/r
 BLOCO = re.compile(r"^```sh\n(.*?)^```\n(?:```text\n(.*?)^```)?", re.M | re.S)
 NA_PROSA = re.compile(r"^Agora rode `python .*?\n\n", re.M | re.S)  # um parágrafo do README
 SEM_CODIGO = re.compile(r'^ *(#.*|"""[\s\S]*?""")?\n', re.M)  # um trecho pode pular essas linhas
+OPCAO = re.compile(r"--\w[\w-]*")
 PYTHON = re.compile(r"\bpython3? ")  # antes vêm as variáveis do comando, e depois, os argumentos
 INSTALAR = "sh microsservicos/instalar.sh && .venv/bin/"  # .ci/run é quem roda o instalador
 NUMA_SALA = "### Uma loja em quatro computadores"  # daqui em diante, é com test_laboratorio.py
@@ -69,6 +70,25 @@ def test_o_instalador_manda_ler_sem_sudo_na_pagina_que_tem_esse_titulo():
     instalador = (RAIZ / "microsservicos/instalar.sh").read_text("utf-8")
     assert set(re.findall(r'"Sem sudo", \w+ ([\w/.]+)', instalador)) == {INSTALACAO}
     assert "sem-sudo" in ancoras(RAIZ / INSTALACAO)
+
+
+@pytest.mark.parametrize("programa", [MONOLITO, LANCADOR, PEDIDOS])
+def test_toda_opcao_da_ajuda_e_citada_em_alguma_pagina(maquina, programa):
+    maquina.ambiente["COLUMNS"] = "1000"  # para a ajuda não quebrar uma opção no hífen
+    opcoes = set(OPCAO.findall(maquina.rodar(f"{programa} --help")))
+    paginas = "\n".join((RAIZ / pagina).read_text("utf-8") for pagina in COM_COMANDOS)
+    assert opcoes
+    assert opcoes - set(OPCAO.findall(paginas)) == set()
+
+
+def test_a_linha_do_catalogo_compra_dois_produtos(maquina):
+    pagina = (RAIZ / "monolito/README.md").read_text("utf-8")
+    (linha,) = re.findall(r"^```json\n(.*\n)```", pagina, re.M)
+    arquivo = maquina.pasta / "pedidos.txt"
+    arquivo.write_text(linha, "utf-8")
+    maquina.rodar(f"{MONOLITO} --arquivo '{arquivo}'")
+    assert maquina.fins("monolito") == {"p-1": "concluido"}
+    assert len(maquina.sql("monolito/estoque", "SELECT produto FROM reservas")) == 2
 
 
 class Leitor:
