@@ -12,6 +12,8 @@ veredito, você só mexe em PARTES, que está em partes.py.
 
 O veredito tem limites:
 
+- No lançador, um pedido que ainda espera não é uma FALHA, e o veredito diz "até aqui". O mesmo
+  acontece no monolito com --falha ou --sem-recuperar.
 - Ele não conhece as regras da loja, então não sabe se um preço, uma recusa ou um CEP está certo.
 - Ele aceita a coluna `inicial` como está.
 - PARTES só tem uma tabela por banco. O veredito ignora uma tabela ou uma coluna que você acrescente
