@@ -104,6 +104,13 @@ def test_enquanto_algum_pedido_espera_nao_esta_tudo_certo(bancos, ids, podem_esp
     assert dito in veredito and "tudo certo" not in veredito
 
 
+def test_um_pedido_pendente_pode_esperar_mas_nao_com_uma_parte_errada(bancos):
+    bancos["pedidos"].execute("UPDATE pedidos SET estado = 'pendente'")
+    bancos["estoque"].executescript(SETE_LIVROS)
+    erros = julgar(bancos, duvidas={}, podem_esperar=True).erros
+    assert erros == [("estoque", "p-1 deveria ter 2 livros, e tem 7 livros")]
+
+
 # --- o que deveria estar nos bancos ---
 
 
@@ -263,6 +270,16 @@ def test_uma_linha_de_um_pedido_cancelado_reprova_diga_a_funcao_o_que_disser(
     com_pontos["pedidos"].execute("UPDATE pedidos SET estado = 'cancelado'")
     erros = julgar(com_pontos, duvidas={}, podem_esperar=False).erros
     assert ("atomicidade", f"p-1 foi cancelado, e Fidelidade tem {frase}") in erros
+
+
+def test_as_linhas_de_um_pedido_contam_juntas_mesmo_com_a_de_outro_no_meio(com_pontos, monkeypatch):
+    parte = Parte("pontos", lambda linha: linha["n"], deveria_ter=lambda pedido: 100)
+    monkeypatch.setitem(PARTES, "fidelidade", parte)
+    com_pontos["pedidos"].execute("INSERT INTO pedidos VALUES ('p-2', '', 0, 'pendente', '', '')")
+    # `pontos` não tem chave, então as linhas ficam na ordem em que entraram: p-1, p-2, p-1.
+    com_pontos["fidelidade"].execute("INSERT INTO pontos VALUES ('p-2', 100), ('p-1', 100)")
+    erros = julgar(com_pontos, duvidas={}, podem_esperar=True).erros
+    assert erros == [("atomicidade", "p-1 deveria ter 100, e tem 0, 100")]
 
 
 def test_quem_nao_foi_conferido_e_dito_tambem_enquanto_um_pedido_espera(com_pontos, capsys):
