@@ -39,8 +39,8 @@ ou um cenário, para mandar um pedido:
   {" ".join(CENARIOS)}
 ou veredito, para ver como está tudo. Com --passo, Enter dá o próximo passo.
 Ctrl-C encerra tudo."""
-NAO_DESLIGA = """Isso não desliga um RabbitMQ que o lançador não ligou.
-O experimento que mata um é "O RabbitMQ perde tudo", em tests/aula/README.md."""
+NAO_DESLIGA = """Matar rabbitmq.py não desliga um RabbitMQ que o lançador não ligou.
+Para matar um RabbitMQ, veja "O RabbitMQ perde tudo", em tests/aula/README.md."""
 
 
 def main() -> int:
@@ -69,7 +69,7 @@ class Lancador:
         self.processos: dict[str, subprocess.Popen[bytes]] = {}
         self.ja_iniciados: set[str] = set()
         self.vai_cair: subprocess.Popen[bytes] | None = None  # o que recebeu --falha QUANDO
-        self.usa_o_de_outro: subprocess.Popen[bytes] | None = None  # o rabbitmq.py que não ligou um
+        self.de_carona: subprocess.Popen[bytes] | None = None  # o que usa o RabbitMQ de outro
         self.digitado: SimpleQueue[str] = SimpleQueue()
         self.parar = False
         self.houve_erro = False
@@ -176,7 +176,7 @@ class Lancador:
             processo = self.processos[palavra]
             self.matar(palavra)
             dizer(f"{nome_na_tela(palavra)} morreu", "vermelho")
-            if processo is self.usa_o_de_outro:
+            if processo is self.de_carona:
                 dizer(NAO_DESLIGA, "forte")
         elif palavra in PROGRAMAS:
             self.iniciar(palavra)
@@ -217,10 +217,10 @@ class Lancador:
             Thread(target=self.ouvir_o_rabbitmq, args=[self.processos[nome]], daemon=True).start()
 
     def ouvir_o_rabbitmq(self, processo: subprocess.Popen[bytes]) -> None:
-        """Repete na tela o que rabbitmq.py escreve. Nota quando o RabbitMQ responde e de quem é."""
+        """Repete na tela o que rabbitmq.py escreve. Anota se o RabbitMQ respondeu e se é nosso."""
         for linha in processo.stdout or []:
             if linha.startswith(b"rabbitmq: usando"):
-                self.usa_o_de_outro = processo
+                self.de_carona = processo
             dizer(linha.decode().rstrip())
             if linha.startswith((b"rabbitmq: pronto", b"rabbitmq: usando")):
                 self.rabbitmq_respondeu = True

@@ -59,7 +59,7 @@ def conferir_antes_de_iniciar(opcoes: Namespace, pasta: Pasta) -> None:
 def avisar_dos_bancos_em_uso(arquivos: list[str]) -> None:
     """Só avisa, sem encerrar, porque quem abriu um banco pode ser também o DB Browser."""
     if arquivos:
-        conselho = "Feche-o, porque um serviço em outro terminal pode atender no lugar do daqui."
+        conselho = "Feche esse programa. Um serviço em outro terminal pode atender no lugar do meu."
         dizer(f"Atenção: outro programa usa {', '.join(arquivos)}.\n{conselho}", "forte")
 
 

@@ -33,9 +33,9 @@ class Parte(NamedTuple):
     deveria_ter: recebe a linha da tabela `pedidos` e devolve a frase certa. As colunas são pedido
         (o id), cliente, total (em centavos), estado, motivo e itens (em JSON). Sem esta função, o
         veredito só confere se a parte existe.
-    invariante: o nome que aparece antes de FALHA, se as duas frases são diferentes. Esse nome também
-        muda o resultado, porque o veredito só perdoa a frase errada de um participante em dúvida
-        se a invariante é "atomicidade".
+    invariante: o nome que aparece antes de FALHA, se as duas frases são diferentes. Esse nome
+        também muda o resultado, porque só com "atomicidade" o veredito perdoa a frase errada de um
+        participante em dúvida.
     """
 
     tabela: str

@@ -112,7 +112,7 @@ class Leitor:
     def rodar(self, linha):
         """Roda um comando até o fim ou, se é um que fica rodando, só o inicia."""
         variaveis, argumentos = PYTHON.split(linha)
-        variaveis = variaveis.replace(":5673/", f":{porta_livre()}/")
+        variaveis = variaveis.replace(":5673/", f":{porta_livre()}/")  # a 5673 pode estar em uso
         comando = ["env", *variaveis.split(), sys.executable, *argumentos.split()]
         programa = self.maquina.executar(*comando)
         da_saga = re.search(f"{LANCADOR}|microsservicos/", linha)

@@ -96,7 +96,7 @@ def duas_mortes(tmp_path_factory):
 
 def test_duas_linhas_dizem_que_matar_rabbitmq_py_nao_desliga_o_rabbitmq_de_outro(duas_mortes):
     _, depois = duas_mortes.split("rabbitmq.py morreu")
-    (aviso,) = re.findall("^Isso não desliga um RabbitMQ.*\n.*", depois, re.M)
+    (aviso,) = re.findall("^Matar rabbitmq.py não desliga um RabbitMQ.*\n.*", depois, re.M)
     exigir_nesta_ordem(aviso, "não ligou", '"O RabbitMQ perde tudo"', "tests/aula/README.md")
     assert cabe_na_tela(aviso)
 
@@ -112,7 +112,7 @@ def test_a_morte_de_um_servico_nao_traz_o_aviso_sobre_o_rabbitmq(duas_mortes):
 def test_o_aviso_de_um_servico_esquecido_vem_depois_dos_comandos_e_a_loja_segue(maquina):
     maquina.iniciar_servicos("pagamentos")
     tela = maquina.iniciar(f"{LANCADOR} --falha pagamentos", ate="pedido.concluido").tela
-    aviso = "outro programa usa pagamentos.db.", "Feche-o", "outro terminal pode atender"
+    aviso = "outro programa usa pagamentos.db.", "Feche", "outro terminal pode atender"
     exigir_nesta_ordem(tela, "fora do ar", "servico_envio.py", *aviso, "pedido.concluido")
 
 
