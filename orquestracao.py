@@ -69,7 +69,8 @@ class Lancador:
         self.processos: dict[str, subprocess.Popen[bytes]] = {}
         self.ja_iniciados: set[str] = set()
         self.vai_cair: subprocess.Popen[bytes] | None = None  # o que recebeu --falha QUANDO
-        self.de_carona: subprocess.Popen[bytes] | None = None  # o que usa o RabbitMQ de outro
+        # O processo de rabbitmq.py, se ele achou um RabbitMQ que já estava ligado.
+        self.achou_um_ligado: subprocess.Popen[bytes] | None = None
         self.digitado: SimpleQueue[str] = SimpleQueue()
         self.parar = False
         self.houve_erro = False
@@ -176,7 +177,7 @@ class Lancador:
             processo = self.processos[palavra]
             self.matar(palavra)
             dizer(f"{nome_na_tela(palavra)} morreu", "vermelho")
-            if processo is self.de_carona:
+            if processo is self.achou_um_ligado:
                 dizer(NAO_DESLIGA, "forte")
         elif palavra in PROGRAMAS:
             self.iniciar(palavra)
@@ -220,7 +221,7 @@ class Lancador:
         """Repete na tela o que rabbitmq.py escreve. Anota se o RabbitMQ respondeu e se é nosso."""
         for linha in processo.stdout or []:
             if linha.startswith(b"rabbitmq: usando"):
-                self.de_carona = processo
+                self.achou_um_ligado = processo
             dizer(linha.decode().rstrip())
             if linha.startswith((b"rabbitmq: pronto", b"rabbitmq: usando")):
                 self.rabbitmq_respondeu = True
