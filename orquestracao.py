@@ -2,6 +2,9 @@
 
 Este é o lançador. Ele não participa da saga, que é coreografada, e só digita por você os comandos
 de cada terminal. Roda até um Ctrl-C ou um Ctrl-D, que encerram tudo e mostram o veredito.
+
+O lançador espera o RabbitMQ responder, mas não espera nenhum serviço ficar pronto. Cada serviço
+declara as filas de todos, então um evento pode esperar na fila por quem ainda não começou.
 """
 
 import os
@@ -33,6 +36,7 @@ PROGRAMAS = {  # o nome que você digita: o arquivo do programa e as opções de
     "pedidos": ["microsservicos/servico_pedidos.py", "--sem-pedido"],
 }
 GRAVAR = ["microsservicos/servico_pedidos.py", "--so-gravar"]
+DICA = 'Digite "ajuda" para ver como matar um serviço ou comprar. Ctrl-C encerra tudo.'
 AJUDA = f"""Digite um nome para matar o programa e de novo para iniciar:
   {" ".join(PROGRAMAS)}
 ou um cenário, para mandar um pedido:
@@ -82,7 +86,9 @@ class Lancador:
 
         # 1. Gravar um pedido no banco de Pedidos. Quem o publica é esse serviço, no passo 3.
         if not self.opcoes.sem_pedido:
-            status = self.gravar_primeiro_pedido()
+            dizer("Gravo no banco de Pedidos, onde cada pedido espera os serviços:")
+            palavras = palavras_do_pedido(self.opcoes)
+            status = self.gravar(palavras, com_pipe=self.opcoes.arquivo is None)
             if status != 0:
                 return status
 
@@ -90,14 +96,16 @@ class Lancador:
             self.ouvir_o_teclado()
 
             # 2. Iniciar o RabbitMQ e esperar por ele. Antes disso, os serviços só reclamariam.
-            self.iniciar("rabbitmq")
+            dizer("Procuro o RabbitMQ, que guarda as filas (Ctrl-C encerra):")
+            self.mostrar_e_iniciar("rabbitmq")
             while not self.rabbitmq_respondeu and not self.acabou():
                 self.vigiar_e_obedecer()
 
             # 3. Iniciar Pedidos, Estoque, Pagamentos e Envio, nesta ordem.
             if not self.acabou():
                 self.iniciar_servicos()
-            apoio.avisar_dos_bancos_em_uso(self.ja_em_uso)  # só agora, para o aviso ficar na tela
+            else:  # mesmo sem iniciar os serviços, o lançador dá este aviso
+                apoio.avisar_dos_bancos_em_uso(self.ja_em_uso)
 
             # 4. Manter os programas rodando e obedecer ao que você digita.
             while not self.acabou():
@@ -108,21 +116,34 @@ class Lancador:
         # 5. Encerrar tudo e mostrar o veredito.
         return self.encerrar()
 
-    def gravar_primeiro_pedido(self) -> int:
-        """Repassa a Pedidos as opções de pedido que o lançador recebeu. Devolve o status dele."""
-        dizer("Com --so-gravar, o pedido espera no banco de Pedidos até os serviços rodarem:")
-        palavras = palavras_do_pedido(self.opcoes)
-        return self.executar(*GRAVAR, *palavras, com_pipe=self.opcoes.arquivo is None).wait()
+    def gravar(self, palavras: list[str], com_pipe: bool = True) -> int:
+        """Mostra e roda GRAVAR, com estas opções de pedido. Devolve o status dele."""
+        self.mostrar(GRAVAR + palavras)
+        return self.executar(GRAVAR + palavras, com_pipe).wait()
 
     def iniciar_servicos(self) -> None:
         """Inicia, em ordem, os que você ainda não iniciou, menos o de um --falha sem QUANDO."""
+        # Escrevemos tudo antes de iniciar o primeiro, porque ele logo começa a desenhar a saga.
+        fila = f"{self.relatorio.loja}.SERVIÇO"
+        dizer(f"Inicio os serviços, em ordem. Cada um tem a sua fila, {fila}:")
+        servicos = []
         for nome in SERVICOS:
             if nome in self.ja_iniciados:
                 continue
             if self.opcoes.falha == (nome, ""):
                 dizer(f"{nome} está fora do ar. Para ele voltar, digite {nome}", "vermelho")
             else:
-                self.iniciar(nome)
+                self.mostrar(self.comando_de(nome))
+                servicos.append(nome)
+        apoio.avisar_dos_bancos_em_uso(self.ja_em_uso)  # só agora, para o aviso ficar na tela
+        dizer("" if self.opcoes.ate_concluir else f"\n{DICA}\n")
+
+        # Com um pedido à espera, os serviços que começam juntos escreveriam "ouvindo a fila" no
+        # meio do desenho uns dos outros. Só eles herdam esta variável, que consumidor.py lê.
+        os.environ["OMITIR_OUVINDO"] = "sim" if apoio.ha_pendentes(self.pasta) else ""
+        for nome in servicos:
+            self.iniciar(nome)
+        del os.environ["OMITIR_OUVINDO"]
 
     def vigiar_e_obedecer(self) -> None:
         """Espera um instante, vê se algum programa morreu e faz o que você digitou."""
@@ -159,7 +180,6 @@ class Lancador:
         signal.signal(signal.SIGINT, signal.default_int_handler)
         if not self.opcoes.ate_concluir:
             ler_linhas(self.digitado.put, self.ao_acabar_a_entrada)
-            dizer(AJUDA)
 
     def ao_acabar_a_entrada(self) -> None:
         """Um Ctrl-D encerra tudo. Sem teclado, só --passo fica sem ter como continuar."""
@@ -180,9 +200,9 @@ class Lancador:
             if processo is self.achou_um_ligado:
                 dizer(NAO_DESLIGA, "forte")
         elif palavra in PROGRAMAS:
-            self.iniciar(palavra)
+            self.mostrar_e_iniciar(palavra)
         elif palavra in CENARIOS:
-            self.executar(*GRAVAR, "--cenario", palavra).wait()
+            self.gravar(["--cenario", palavra])
         elif palavra == "veredito":
             self.relatorio.mostrar_veredito()
         else:
@@ -190,14 +210,25 @@ class Lancador:
 
     # --- os processos ---
 
-    def executar(self, *palavras: str, com_pipe: bool = True) -> subprocess.Popen[bytes]:
-        """Mostra um comando e o inicia. com_pipe: se o programa morre junto com o lançador."""
-        dizer(f"  {self.pasta.comando(*palavras)}")
+    def comando_de(self, nome: str) -> list[str]:
+        """Devolve o comando de um dos PROGRAMAS. Um serviço só recebe --falha na primeira vez."""
+        comando = PROGRAMAS[nome] + (["--passo"] if self.opcoes.passo and nome in SERVICOS else [])
+        quem, quando = self.opcoes.falha or ("", "")
+        if nome == quem and quando and nome not in self.ja_iniciados:
+            comando += ["--falha", quando]
+        return comando
+
+    def mostrar(self, comando: list[str]) -> None:
+        """Escreve o comando como você o digitaria."""
+        dizer(f"  {self.pasta.comando(*comando)}")
+
+    def executar(self, comando: list[str], com_pipe: bool = True) -> subprocess.Popen[bytes]:
+        """Inicia o comando e devolve o processo. com_pipe: se ele morre junto com o lançador."""
         return subprocess.Popen(
-            [sys.executable, *palavras, "--dados", self.pasta.caminho.parent],
+            [sys.executable, *comando, "--dados", self.pasta.caminho.parent],
             cwd=RAIZ,
             stdin=subprocess.PIPE if com_pipe else None,
-            stdout=subprocess.PIPE if palavras[0] in PROGRAMAS["rabbitmq"] else None,
+            stdout=subprocess.PIPE if comando[0] in PROGRAMAS["rabbitmq"] else None,
             bufsize=0,
             close_fds=com_pipe,  # sem o pipe, ele herda o que --arquivo talvez precise ler
             env={**os.environ, "DO_LANCADOR": "sim" if com_pipe else "", "PYTHONUNBUFFERED": "1"},
@@ -205,25 +236,31 @@ class Lancador:
             creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),  # idem, no Windows
         )
 
+    def mostrar_e_iniciar(self, nome: str) -> None:
+        """Mostra o comando de um dos PROGRAMAS e o inicia."""
+        self.mostrar(self.comando_de(nome))
+        self.iniciar(nome)
+
     def iniciar(self, nome: str) -> None:
-        """Inicia um dos PROGRAMAS. Um serviço só recebe --falha na primeira vez."""
-        comando = PROGRAMAS[nome] + (["--passo"] if self.opcoes.passo and nome in SERVICOS else [])
-        quem, quando = self.opcoes.falha or ("", "")
-        if nome == quem and quando and nome not in self.ja_iniciados:
-            self.processos[nome] = self.vai_cair = self.executar(*comando, "--falha", quando)
-        else:
-            self.processos[nome] = self.executar(*comando)
+        """Inicia um dos PROGRAMAS, cujo comando já está na tela, e passa a vigiá-lo."""
+        comando = self.comando_de(nome)
+        self.processos[nome] = self.executar(comando)
+        if "--falha" in comando:
+            self.vai_cair = self.processos[nome]
         self.ja_iniciados.add(nome)
         if nome == "rabbitmq":
             Thread(target=self.ouvir_o_rabbitmq, args=[self.processos[nome]], daemon=True).start()
 
     def ouvir_o_rabbitmq(self, processo: subprocess.Popen[bytes]) -> None:
         """Repete na tela o que rabbitmq.py escreve. Anota se o RabbitMQ respondeu e se é nosso."""
-        for linha in processo.stdout or []:
-            if linha.startswith(b"rabbitmq: usando"):
+        assert processo.stdout
+        # Com bufsize=0, `read` devolve o que já chegou, então um aviso de duas linhas vem inteiro.
+        while texto := processo.stdout.read(65536).decode():
+            if "rabbitmq: usando" in texto:
                 self.achou_um_ligado = processo
-            dizer(linha.decode().rstrip())
-            if linha.startswith((b"rabbitmq: pronto", b"rabbitmq: usando")):
+            for linha in texto.splitlines():
+                dizer(linha)
+            if "rabbitmq: pronto" in texto or "rabbitmq: usando" in texto:
                 self.rabbitmq_respondeu = True
 
     def matar(self, nome: str) -> None:
@@ -242,7 +279,7 @@ class Lancador:
             programa = nome_na_tela(nome)
             if status < 0:  # morto por um sinal; no Windows não há sinais, e quem morre fica morto
                 dizer(f"{programa} morreu e já volta", "vermelho")
-                self.iniciar(nome)
+                self.mostrar_e_iniciar(nome)
             elif status == MORTO and processo is self.vai_cair:
                 dizer(f"{programa} morreu. Para ele voltar, digite {nome}", "vermelho")
             elif self.opcoes.ate_concluir:

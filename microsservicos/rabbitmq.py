@@ -59,9 +59,10 @@ def achar_ou_ligar() -> Popen[bytes] | None:
             time.sleep(0.2)
         else:
             conexao.close()
-            dizer("rabbitmq: pronto" if nosso_no else f"rabbitmq: usando o que responde em {onde}")
+            aviso = "pronto" if nosso_no else f"usando o que responde em {onde}"
             if not nosso_no and servidor_instalado() and desta_maquina(maquina):
-                dizer(SE_FOR_DESLIGADO)
+                aviso += f"\n{SE_FOR_DESLIGADO}"
+            dizer(f"rabbitmq: {aviso}")  # numa escrita só, porque o lançador segue assim que a lê
             return nosso_no
 
 

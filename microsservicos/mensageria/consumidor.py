@@ -3,7 +3,7 @@
 import time
 from typing import NoReturn
 
-from comum.terminal import dizer
+from comum.terminal import dizer, variavel
 from mensageria.conexao import Espera, SemConexao, conectar, ler_enderecos
 from mensageria.fila import Fila
 from mensageria.registro import identificar
@@ -16,6 +16,7 @@ def servir(servico: Servico, nome_da_loja: str, interferencia: Interferencia) ->
     enderecos = ler_enderecos()
     id_do_banco = identificar(servico.banco)
     espera = Espera(servico.nome)
+    omitir_ouvindo = bool(variavel("OMITIR_OUVINDO"))  # para não cortar o desenho de outro serviço
     while True:
         try:
             conexao, onde = conectar(enderecos)
@@ -23,7 +24,8 @@ def servir(servico: Servico, nome_da_loja: str, interferencia: Interferencia) ->
                 espera.vigiar(conexao)
                 fila: Fila | FilaComFalhas
                 fila = Fila(conexao, nome_da_loja, servico.nome, id_do_banco)
-                dizer(f"{servico.nome}: ouvindo a fila {fila.nome}, em {onde}")
+                if not omitir_ouvindo:
+                    dizer(f"{servico.nome}: ouvindo a fila {fila.nome}, em {onde}")
                 espera.terminar()
                 if interferencia.passo or interferencia.momento_da_falha:
                     fila = FilaComFalhas(fila, fila.diagrama, servico, interferencia)
@@ -32,4 +34,5 @@ def servir(servico: Servico, nome_da_loja: str, interferencia: Interferencia) ->
                     servico.dar_uma_volta(fila)  # o de Pedidos está em saga/caixa_de_saida.py
         except SemConexao as erro:  # o que estava sem ack volta para a fila
             espera.avisar(str(erro))
+            omitir_ouvindo = False  # quem disse que está esperando diz também quando a espera acaba
         time.sleep(0.5)

@@ -28,8 +28,20 @@ def test_o_no_morre_com_quem_o_ligou(isolada):
     esperar(lambda: not isolada.processos(), "o fim do nó")
 
 
-def test_enquanto_o_no_liga_nenhum_servico_reclama_que_ele_nao_responde(isolada):
-    assert "esperando o RabbitMQ" not in isolada.rodar(f"{LANCADOR} --ate-concluir")
+@pytest.fixture(scope="module")
+def primeira_tela(tmp_path_factory):
+    """A tela, até pedido.concluido, de um lançador que teve de ligar um nó."""
+    with Maquina(tmp_path_factory.mktemp("primeira")) as maquina:
+        maquina.ambiente["RABBITMQ_URL"] = f"amqp://localhost:{porta_livre()}/"
+        return maquina.iniciar(LANCADOR, ate="pedido.concluido").tela
+
+
+def test_enquanto_o_no_liga_nenhum_servico_reclama_que_ele_nao_responde(primeira_tela):
+    assert "esperando o RabbitMQ" not in primeira_tela
+
+
+def test_a_primeira_tela_de_quem_liga_um_no_tem_ate_22_linhas(primeira_tela):
+    assert len(primeira_tela.splitlines()) <= 22
 
 
 def test_se_o_rabbitmq_morre_com_as_filas_cheias_todos_os_pedidos_terminam(isolada):

@@ -120,7 +120,7 @@ class Leitor:
             self.rodando.append(programa)
             if LANCADOR in linha:
                 self.lancador = programa
-                parou = "morreu|fora do ar" if "--falha" in linha else "ouvindo a fila"
+                parou = "morreu|fora do ar" if "--falha" in linha else "● pedido"
                 programa.esperar_linha(parou)
         else:
             status = MORTO if "--cair-em" in linha else 1 if "exercicios" in linha else 0

@@ -49,13 +49,15 @@ def test_a_primeira_linha_diz_o_que_ele_e_e_depois_que_nao_participa_da_saga(oci
     exigir_nesta_ordem(ocioso.tela.splitlines()[0], "Sou o lançador", "não participo da saga")
 
 
-def test_sem_um_pedido_nenhuma_linha_diz_onde_ele_espera(ocioso):
-    assert not ocioso.linhas_com("o pedido espera")
+def test_sem_um_pedido_a_tela_vai_direto_ao_rabbitmq(ocioso):
+    assert ocioso.tela.splitlines()[1].startswith("Procuro o RabbitMQ")
 
 
-def test_uma_palavra_desconhecida_mostra_a_ajuda_de_novo(ocioso):
-    ocioso.digitar("python monolito/app.py", ate="Ctrl-C encerra")
-    assert len(ocioso.linhas_com("Digite um nome")) == 2
+@pytest.mark.parametrize("palavra", ["ajuda", "python monolito/app.py"])
+def test_ajuda_ou_uma_palavra_desconhecida_mostra_a_ajuda_inteira(ocioso, palavra):
+    antes = ocioso.tela
+    ocioso.digitar(palavra, ate="^Ctrl-C encerra")
+    exigir_nesta_ordem(ocioso.tela.removeprefix(antes), "Digite um nome", "cenário", "veredito")
 
 
 def test_um_nome_mata_o_servico_e_o_pedido_espera_o_nome_traze_lo_de_volta(maquina):
@@ -68,16 +70,139 @@ def test_um_nome_mata_o_servico_e_o_pedido_espera_o_nome_traze_lo_de_volta(maqui
 
 
 @pytest.mark.so_linux
-def test_quem_e_morto_de_fora_volta(maquina):
-    lancador = maquina.iniciar(LANCADOR, ate="pedido.concluido")
-    os.kill(*maquina.processos("servico_estoque"), signal.SIGKILL)
-    lancador.esperar_linha("estoque: ouvindo", vezes=2)
-
-
-@pytest.mark.so_linux
 def test_a_morte_do_lancador_leva_todos(maquina):
     maquina.iniciar(LANCADOR, ate="pedido.concluido").matar()
     esperar(lambda: not maquina.processos(), "o fim de todos os programas")
+
+
+# --- a primeira tela ---
+
+PRIMEIRA_TELA = """\
+Sou o lançador: digito os comandos por você e não participo da saga.
+Gravo no banco de Pedidos, onde cada pedido espera os serviços:
+  python microsservicos/servico_pedidos.py --so-gravar
+Procuro o RabbitMQ, que guarda as filas (Ctrl-C encerra):
+  python microsservicos/rabbitmq.py
+rabbitmq: …
+Inicio os serviços, em ordem. Cada um tem a sua fila, {loja}.SERVIÇO:
+  python microsservicos/servico_pedidos.py --sem-pedido
+  python microsservicos/servico_estoque.py
+  python microsservicos/servico_pagamentos.py
+  python microsservicos/servico_envio.py
+
+Digite "ajuda" para ver como matar um serviço ou comprar. Ctrl-C encerra tudo.
+
+pedido  Pedidos               Estoque             Pagamentos              Envio
+p-1        ├── pedido.criado ───►│                     │                      │
+p-1        │                     ├ estoque.reservado ─►│                      │
+p-1        │                     │                     ├─ pagamento.aprovado ►│
+p-1        │◄──────────────────────── envio.despachado ───────────────────────┤
+p-1        ● pedido.concluido    │                     │                      │
+"""
+# Para o teste não passar por sorte, plantamos os dois atrasos que mais embaralhariam a tela. Quem
+# escreve a segunda linha de rabbitmq.py demora, e o lançador só inicia Estoque depois que Pedidos
+# começou o desenho.
+PIORES_ATRASOS = """
+import builtins, pathlib, sys, time
+
+tela = pathlib.Path(__file__).with_name("tela 0")
+escrever = print
+
+def atrasar_a_segunda_linha(*textos, **opcoes):
+    if "se ele for desligado" in str(textos):
+        time.sleep(0.2)
+    escrever(*textos, **opcoes)
+
+def atrasar_estoque(acao, argumentos):
+    if acao == "subprocess.Popen" and "servico_estoque.py" in str(argumentos):
+        while b"pedido.criado" not in tela.read_bytes():
+            time.sleep(0.02)
+
+builtins.print = atrasar_a_segunda_linha
+sys.addaudithook(atrasar_estoque)
+"""
+
+
+@pytest.fixture(scope="module")
+def em_aula(tmp_path_factory):
+    """Um lançador sem opções, a máquina dele e a tela que ele mostrou até pedido.concluido."""
+    with Maquina(tmp_path_factory.mktemp("aula")) as maquina:
+        maquina.rodar_antes(PIORES_ATRASOS)
+        lancador = maquina.iniciar(LANCADOR, ate="pedido.concluido")
+        yield SimpleNamespace(lancador=lancador, maquina=maquina, primeira_tela=lancador.tela)
+
+
+def test_a_primeira_tela_e_sempre_a_mesma_com_o_desenho_inteiro(em_aula):
+    ((loja,),) = em_aula.maquina.sql("microsservicos/loja", "SELECT nome FROM loja")
+    # O caminho do Python, a pasta dos dados e as linhas de rabbitmq.py dependem da máquina.
+    tela = re.sub("  .* (microsservicos/.*) --dados .*", r"  python \1", em_aula.primeira_tela)
+    tela = re.sub("(rabbitmq: .*\n)+", "rabbitmq: …\n", tela)
+    assert tela == PRIMEIRA_TELA.format(loja=loja)
+
+
+def test_tudo_o_que_rabbitmq_py_diz_vem_antes_dos_servicos(em_aula):
+    antes, depois = em_aula.primeira_tela.split("Inicio os serviços")
+    assert "rabbitmq: usando" in antes and "rabbitmq:" not in depois
+
+
+@pytest.fixture(scope="module")
+def pedido_antigo(tmp_path_factory):
+    """A tela de um lançador que, com --ate-concluir, só termina um pedido que já esperava."""
+    with Maquina(tmp_path_factory.mktemp("antigo")) as maquina:
+        maquina.rodar(GRAVAR)
+        return maquina.rodar(f"{LANCADOR} --sem-pedido --ate-concluir")
+
+
+@pytest.mark.longo
+def test_com_ate_concluir_uma_linha_vazia_fica_no_lugar_da_dica(pedido_antigo):
+    assert re.search("servico_envio.py.*\n\npedido  Pedidos", pedido_antigo)
+
+
+# --- quando um serviço diz que está ouvindo ---
+
+
+@pytest.mark.longo
+def test_com_um_pedido_antigo_os_servicos_tambem_omitem_o_ouvindo(pedido_antigo):
+    assert "pedido.concluido" in pedido_antigo and "ouvindo" not in pedido_antigo
+
+
+def test_sem_nada_pendente_os_quatro_dizem_que_estao_ouvindo(ocioso):
+    ocioso.esperar_linha("ouvindo a fila", vezes=4)
+
+
+@pytest.mark.so_linux
+def test_quem_e_morto_de_fora_volta_e_diz_que_esta_ouvindo(em_aula):
+    os.kill(*em_aula.maquina.processos("servico_estoque"), signal.SIGKILL)
+    em_aula.lancador.esperar_linha("estoque: ouvindo")
+
+
+def test_quem_volta_pelo_nome_diz_que_esta_ouvindo_mesmo_com_um_pedido_a_espera(em_aula):
+    em_aula.lancador.digitar("envio", ate="envio morreu")
+    em_aula.lancador.digitar("sucesso", ate="p-2 .*pagamento.aprovado")
+    em_aula.lancador.digitar("envio", ate="p-2 .*pedido.concluido")
+    assert em_aula.lancador.linhas_com("envio: ouvindo")
+
+
+PRIMEIRA_CONEXAO_DE_ENVIO_FALHA = """
+import pika, sys
+
+recusas = [ConnectionRefusedError()]
+
+class Conexao(pika.Connection):
+    def __init__(self, endereco):
+        if "servico_envio" in sys.argv[0] and recusas:
+            raise recusas.pop()
+        super().__init__(endereco)
+
+pika.Connection = Conexao
+"""
+
+
+@pytest.mark.longo
+def test_quem_teve_de_esperar_o_rabbitmq_diz_que_esta_ouvindo(maquina):
+    maquina.rodar_antes(PRIMEIRA_CONEXAO_DE_ENVIO_FALHA)
+    tela = maquina.rodar(f"{LANCADOR} --ate-concluir")
+    exigir_nesta_ordem(tela, "envio: esperando o RabbitMQ", "envio: ouvindo")
 
 
 # --- um RabbitMQ que já estava ligado ---
@@ -237,10 +362,6 @@ def test_com_passo_um_pedido_cabe_na_tela(passo_a_passo):
     assert cabe_na_tela(passo_a_passo.tela[passo_a_passo.tela.index("pedido  Pedidos") :])
 
 
-def test_antes_do_primeiro_comando_uma_linha_diz_onde_o_pedido_espera(passo_a_passo):
-    exigir_nesta_ordem(passo_a_passo.tela, "espera no banco de Pedidos", "pedidos.py --so-gravar")
-
-
 def test_sob_o_lancador_pedidos_nao_diz_o_que_gravou(passo_a_passo):
     assert "gravei" not in passo_a_passo.tela
 
@@ -314,7 +435,7 @@ def test_uma_opcao_nova_de_pedido_chega_a_pedidos(maquina, linha, digitado, rece
     criar_a_opcao(maquina, linha)
     cliente = "cliente if opcoes.cliente is None else opcoes.cliente"
     maquina.editar(OPCOES, cliente, "str(opcoes.cupom)")  # para o cupom aparecer no banco
-    maquina.iniciar(f"{LANCADOR} {digitado}", ate="Ctrl-C encerra")
+    maquina.iniciar(f"{LANCADOR} {digitado}", ate="Procuro o RabbitMQ")
     assert maquina.sql("microsservicos/pedidos", "SELECT cliente FROM pedidos") == [(recebido,)]
 
 
