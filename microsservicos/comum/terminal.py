@@ -3,6 +3,7 @@
 import os
 import signal
 import sys
+import textwrap
 import threading
 from collections.abc import Callable
 from typing import NoReturn
@@ -92,6 +93,19 @@ def reais(centavos: int) -> str:
 def abreviar(texto: str, largura: int = LARGURA) -> str:
     """Devolve o texto, cortado com "…" se ele passa de `largura` caracteres."""
     return texto if len(texto) <= largura else texto[: largura - 1] + "…"
+
+
+def quebrar_linha(texto: str) -> str:
+    """Devolve o texto em até três linhas da tela, com "…" no lugar do que não couber.
+
+    A quebra não parte um id, como p-1, nem um valor, como R$ 50,00.
+    """
+    cifrao_colado = "R$\N{NO-BREAK SPACE}"  # o textwrap não quebra a linha neste espaço
+    texto = texto.replace("R$ ", cifrao_colado)
+    texto = textwrap.fill(
+        texto, LARGURA, subsequent_indent="  ", break_on_hyphens=False, max_lines=3, placeholder="…"
+    )
+    return texto.replace(cifrao_colado, "R$ ")
 
 
 def legivel(texto: str) -> str:

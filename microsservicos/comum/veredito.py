@@ -29,7 +29,7 @@ from typing import NamedTuple
 from comum.banco import Banco, Bancos, consultar
 from comum.estado import pendentes
 from comum.partes import PARTES, Guardado, o_que_deveria_ter, o_que_tem
-from comum.terminal import abreviar, dizer, reais
+from comum.terminal import dizer, quebrar_linha, reais
 
 Duvidas = Mapping[str, list[str]]  # no 2PC, {id de um pedido: quem ainda tem uma promessa dele}
 Pedidos = list[sqlite3.Row]  # as linhas da tabela `pedidos`
@@ -63,7 +63,7 @@ class Veredito(NamedTuple):
     def mostrar(self) -> None:
         """Escreve na tela o veredito e, abaixo dele, os avisos."""
         cor = "vermelho" if self.erros else "forte" if self.esperando or self.avisos else "verde"
-        dizer("\n".join(map(abreviar, self.linhas() + self.avisos)), cor)
+        dizer("\n".join(map(quebrar_linha, self.linhas() + self.avisos)), cor)
 
 
 def julgar(

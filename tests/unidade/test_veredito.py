@@ -6,7 +6,8 @@ from app import ESQUEMAS
 from comum.banco import Banco
 from comum.estado import partes_de
 from comum.partes import PARTES, Parte
-from comum.veredito import julgar
+from comum.terminal import LARGURA
+from comum.veredito import Veredito, julgar
 from duas_fases.participante import PROMESSAS
 from duas_fases.travas import TRAVAS
 from saga.servico import RESPOSTAS
@@ -292,3 +293,38 @@ def test_um_banco_que_so_tem_as_tabelas_do_protocolo_nao_precisa_de_uma_parte(ba
     bancos["orquestrador"] = Banco()
     bancos["orquestrador"].executescript(RESPOSTAS + PROMESSAS + TRAVAS)
     assert "tudo certo" in julgar(bancos, duvidas={}, podem_esperar=False).linhas()[0]
+
+
+# --- uma linha comprida ---
+
+
+def na_tela(capsys, mensagem):
+    """Devolve as linhas que `mostrar` escreve para um erro com esta mensagem."""
+    Veredito(erros=[("dinheiro", mensagem)], esperando=[], avisos=[]).mostrar()
+    return capsys.readouterr().out.splitlines()
+
+
+def test_uma_linha_que_cabe_fica_como_esta(capsys):
+    comeco = "Veredito: dinheiro FALHA: "
+    mensagem = "p-1 tem R$ 1,00 de ".ljust(LARGURA - len(comeco), "a")
+    assert na_tela(capsys, mensagem) == [comeco + mensagem]
+
+
+def test_uma_linha_comprida_continua_na_de_baixo(capsys):
+    assert na_tela(capsys, "p-1 deveria ter R$ 100,00 de ana, e tem R$ 110,00 de ana") == [
+        "Veredito: dinheiro FALHA: p-1 deveria ter R$ 100,00 de ana, e tem R$ 110,00 de",
+        "  ana",
+    ]
+
+
+@pytest.mark.parametrize("inteiro", ["R$ 18.000,00", "-R$ 5,00", "natal-de-ana-1", "p" * 64])
+def test_a_quebra_nao_parte_um_valor_nem_um_id_em_nenhuma_coluna(capsys, inteiro):
+    for letras in range(1, LARGURA):
+        linhas = na_tela(capsys, f"{'a' * letras} {inteiro}")
+        assert inteiro in linhas[-1]
+
+
+def test_so_o_que_passa_de_tres_linhas_e_cortado(capsys):
+    linhas = na_tela(capsys, "2 livros, " * 50)
+    assert [linha.endswith("…") for linha in linhas] == [False, False, True]
+    assert max(map(len, linhas)) <= LARGURA
