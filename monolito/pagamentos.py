@@ -8,7 +8,7 @@ Desfazer:  nada
 O protocolo está em duas_fases/. Leia lado a lado com microsservicos/servico_pagamentos.py.
 """
 
-from comum.banco import Banco
+from comum.banco import Banco  # este arquivo não roda sozinho: rode monolito/app.py
 from comum.pedido import Pedido
 from duas_fases.participante import Recusa
 

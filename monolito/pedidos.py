@@ -10,7 +10,7 @@ O protocolo está em duas_fases/. Leia lado a lado com microsservicos/servico_pe
 
 import json
 
-from comum.banco import Banco
+from comum.banco import Banco  # este arquivo não roda sozinho: rode monolito/app.py
 from comum.pedido import Pedido, PedidoNovo
 
 TABELAS = """

@@ -14,7 +14,7 @@ conseguir falar com ele.
 from collections.abc import Sequence
 from contextlib import suppress
 
-from comum.pedido import Pedido
+from comum.pedido import Pedido  # este arquivo não roda sozinho: rode monolito/app.py
 from duas_fases.log import Log
 from duas_fases.participante import Participante, Recusa, SemResposta
 

@@ -7,7 +7,7 @@ prometeu não pode desistir nem deixar outro pedido mexer no que travou.
 import json
 from typing import Protocol
 
-from comum.banco import Banco, transacao
+from comum.banco import Banco, transacao  # este arquivo não roda sozinho: rode monolito/app.py
 from comum.pedido import Pedido
 from duas_fases.revezamento import Revezamento
 from duas_fases.travas import Trava, Travas

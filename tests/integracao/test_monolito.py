@@ -68,6 +68,22 @@ def test_sem_passo_a_tela_nao_fala_em_enter(maquina):
 
 
 @pytest.mark.parametrize(
+    "arquivo",
+    [
+        "pedidos",
+        "estoque",
+        "pagamentos",
+        "envio",
+        "duas_fases/coordenador",
+        "duas_fases/participante",
+    ],
+)
+def test_o_traceback_de_um_arquivo_que_nao_roda_sozinho_diz_qual_rodar(maquina, arquivo):
+    tela = maquina.rodar(f"monolito/{arquivo}.py", status=1)
+    exigir_nesta_ordem(tela, "Traceback", "não roda sozinho", MONOLITO)
+
+
+@pytest.mark.parametrize(
     "passo, fim, vendas", [(8, "sem decisão no log", 0), (9, "concluido", 1), (13, "concluido", 1)]
 )
 def test_depois_de_uma_morte_o_log_decide(maquina, passo, fim, vendas):
