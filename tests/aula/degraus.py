@@ -65,7 +65,13 @@ def mostrar_pergunta(numero: int, degrau: Degrau, anterior: Degrau | None) -> No
         elif quebrada.erro:
             loja = degrau.loja(degrau.funcao, quebrada.loja.caso)
             mostrar_conserto(numero, repetir(quebrada, loja))
-    perguntar(textwrap.fill(f"Preveja: {degrau.pergunta}", LARGURA - 1) + " ")
+    esperar_aposta(degrau.pergunta)
+
+
+def esperar_aposta(pergunta: str) -> None:
+    """Faz a pergunta e espera um Enter. A aposta é só do aluno, e ninguém a confere."""
+    dizer(textwrap.fill(f"Preveja: {pergunta}", LARGURA))
+    perguntar("(Tecle Enter para ver a resposta.) ")
 
 
 def mostrar_titulo(numero: int, titulo: str) -> None:

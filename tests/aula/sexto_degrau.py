@@ -12,7 +12,7 @@ from types import SimpleNamespace
 from typing import Any
 
 from comum.terminal import LARGURA, dizer, perguntar
-from degraus import CASOS, mostrar_titulo, repetir
+from degraus import CASOS, esperar_aposta, mostrar_titulo, repetir
 from simulacao.casos import Caso
 from simulacao.juiz import Historia, contraexemplo
 from simulacao.loja import Codigo, LojaSimulada
@@ -57,7 +57,7 @@ class SextoDegrau:
         """Ouve a aposta e conta a história que dá errado sem esta linha."""
         linha = self.fonte.splitlines()[numero - 1].strip()
         dizer(f"{numero:4} - {linha}", "vermelho")
-        perguntar("Preveja: o que a loja sofre sem essa linha? ")
+        esperar_aposta("o que a loja sofre sem essa linha?")
         historia = self.procurar(numero)
         if historia:
             dizer(contar(historia))

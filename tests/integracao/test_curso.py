@@ -112,6 +112,11 @@ def test_um_degrau_diz_em_que_a_loja_dele_difere_da_de_verdade(telas_de, degrau,
 
 
 @pytest.mark.parametrize("degrau", ACHADOS)
+def test_um_degrau_diz_que_o_enter_traz_a_resposta(telas_de, degrau):
+    exigir_nesta_ordem(telas_de(degrau).pergunta, "Preveja:", "Enter para ver a resposta")
+
+
+@pytest.mark.parametrize("degrau", ACHADOS)
 def test_um_degrau_cabe_na_tela_entre_dois_enters(telas_de, degrau):
     assert cabe_na_tela(telas_de(degrau).pergunta)
     assert cabe_na_tela(f"{telas_de(degrau).resposta}(Enter)")
@@ -156,21 +161,28 @@ def test_as_historias_do_sexto_degrau_cabem_na_tela(sexto):
     assert [linha for linha, relato in sexto.relatos.items() if not cabe_na_tela(relato)] == []
 
 
-@pytest.fixture
-def no_sexto(maquina):
-    """O sexto degrau do 2PC, à espera do número de uma linha."""
-    programa = maquina.executar(sys.executable, "tests/aula/degraus_2pc.py", "6")
-    programa.esperar_linha("Que linha")
-    return programa
+@pytest.fixture(scope="module")
+def no_sexto(tmp_path_factory):
+    """As telas do sexto degrau do 2PC, antes e depois de você tirar a linha de `log.decidir`."""
+    with Maquina(tmp_path_factory.mktemp("sexto")) as maquina:
+        programa = maquina.executar(sys.executable, "tests/aula/degraus_2pc.py", "6")
+        programa.esperar_linha("Que linha")
+        antes = programa.tela
+        numero = programa.linhas_com("log.decidir")[0].split()[0]
+        depois = maquina.terminar(programa, entrada=f"{numero}\n")
+        return SimpleNamespace(antes=antes, depois=depois)
 
 
 def test_as_funcoes_do_sexto_degrau_cabem_na_tela(no_sexto):
-    assert cabe_na_tela(no_sexto.tela)
+    assert cabe_na_tela(no_sexto.antes)
 
 
-def test_o_sexto_degrau_tira_a_linha_que_se_digita(maquina, no_sexto):
-    numero = no_sexto.linhas_com("log.decidir")[0].split()[0]
-    assert "atomicidade FALHA" in maquina.terminar(no_sexto, entrada=f"{numero}\n")
+def test_o_sexto_degrau_diz_que_o_enter_traz_a_resposta(no_sexto):
+    exigir_nesta_ordem(no_sexto.depois, "Preveja:", "Enter para ver a resposta", "FALHA")
+
+
+def test_o_sexto_degrau_tira_a_linha_que_se_digita(no_sexto):
+    assert "atomicidade FALHA" in no_sexto.depois
 
 
 # --- os exercícios ---
