@@ -11,7 +11,7 @@ import pytest
 from comum.pasta import RAIZ
 from comum.terminal import MORTO
 from mensageria.broker_privado import porta_livre
-from programas import LANCADOR, MONOLITO, PEDIDOS, PRAZO, esperar
+from programas import LANCADOR, MONOLITO, PEDIDOS, PRAZO, esperar, exigir_nesta_ordem
 
 COM_COMANDOS = [
     "README.md",
@@ -184,3 +184,22 @@ def test_os_comandos_rodam_e_mostram_o_que_o_documento_diz(isolada, documento):
         texto = com_ensaio(texto)
     Leitor(isolada).seguir(NA_PROSA.sub(como_blocos, texto))
     assert not [programa.tela for programa in isolada.programas if "Traceback" in programa.tela]
+
+
+@pytest.mark.longo
+@pytest.mark.so_linux
+@pytest.mark.usefixtures("rabbitmq")
+@pytest.mark.parametrize(
+    "programa, trechos",
+    [
+        (MONOLITO, ["espera p-1 soltar notebook", "p-2 concluido"]),
+        (LANCADOR, ["estoque.liberado", "p-2 cancelado: estoque insuficiente"]),
+    ],
+    ids=["2pc", "saga"],
+)
+def test_o_bloco_da_disputa_de_cada_loja_termina_como_o_readme_diz(maquina, programa, trechos):
+    blocos = BLOCO.findall((RAIZ / "README.md").read_text("utf-8"))
+    (bloco,) = [comandos for comandos, _ in blocos if f"{programa} --cenario disputa" in comandos]
+    maquina.copiar_projeto()
+    Leitor(maquina).digitar_bloco(bloco)
+    exigir_nesta_ordem(maquina.programas[-1].tela, *trechos)
