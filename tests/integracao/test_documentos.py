@@ -201,5 +201,5 @@ def test_o_bloco_da_disputa_de_cada_loja_termina_como_o_readme_diz(maquina, prog
     blocos = BLOCO.findall((RAIZ / "README.md").read_text("utf-8"))
     (bloco,) = [comandos for comandos, _ in blocos if f"{programa} --cenario disputa" in comandos]
     maquina.copiar_projeto()
-    Leitor(maquina).digitar_bloco(bloco)
+    Leitor(maquina).digitar_bloco(bloco * 2)  # na segunda vez, a loja já foi usada, como no README
     exigir_nesta_ordem(maquina.programas[-1].tela, *trechos)
