@@ -25,18 +25,30 @@ from programas import (
 pytestmark = pytest.mark.usefixtures("rabbitmq")
 
 OPCOES = "microsservicos/comum/opcoes.py"
+# A tela só mostra a ordem dos comandos. Este código anota a ordem em que os processos são criados.
+ANOTAR_OS_INICIADOS = """
+import pathlib, sys
+
+def anotar(acao, argumentos):
+    if acao == "subprocess.Popen":
+        with pathlib.Path(__file__).with_name("iniciados").open("a", encoding="utf-8") as arquivo:
+            print(argumentos[1], file=arquivo)  # o comando
+
+sys.addaudithook(anotar)
+"""
 
 
 @pytest.fixture(scope="module")
 def ocioso(tmp_path_factory):
     """Um lançador sem pedidos, para os testes que não mudam nada nele."""
     with Maquina(tmp_path_factory.mktemp("ocioso")) as maquina:
+        maquina.rodar_antes(ANOTAR_OS_INICIADOS)
         yield maquina.iniciar(f"{LANCADOR} --sem-pedido", ate="envio: ouvindo")
 
 
 def test_os_programas_sao_iniciados_em_ordem(ocioso):
-    comandos = "".join(ocioso.linhas_com("^  .*--dados"))
-    assert re.findall(r"(\w+)\.py", comandos) == [
+    comandos = ocioso.saida.with_name("iniciados").read_text("utf-8")
+    assert re.findall(r"microsservicos/(\w+)\.py", comandos) == [
         "rabbitmq",
         "servico_pedidos",
         "servico_estoque",
@@ -163,7 +175,7 @@ def test_com_ate_concluir_uma_linha_vazia_fica_no_lugar_da_dica(pedido_antigo):
 
 @pytest.mark.longo
 def test_com_um_pedido_antigo_os_servicos_tambem_omitem_o_ouvindo(pedido_antigo):
-    assert "pedido.concluido" in pedido_antigo and "ouvindo" not in pedido_antigo
+    assert "p-1 concluido" in pedido_antigo and "ouvindo" not in pedido_antigo
 
 
 def test_sem_nada_pendente_os_quatro_dizem_que_estao_ouvindo(ocioso):
