@@ -23,7 +23,7 @@ def servir(servico: Servico, nome_da_loja: str, interferencia: Interferencia) ->
             with conexao:
                 espera.vigiar(conexao)
                 fila: Fila | FilaComFalhas
-                fila = Fila(conexao, nome_da_loja, servico.nome, id_do_banco)
+                fila = Fila(conexao, nome_da_loja, servico, id_do_banco)
                 if not omitir_ouvindo:
                     dizer(f"{servico.nome}: ouvindo a fila {fila.nome}, em {onde}")
                 espera.terminar()

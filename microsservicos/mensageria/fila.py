@@ -20,6 +20,7 @@ from mensageria.registro import registrar_o_banco
 from mensageria.topologia import declarar
 from saga.coreografia import EVENTOS, Evento
 from saga.diagrama import Diagrama
+from saga.servico import Servico
 from saga.validacao import conferir_corpo
 
 LOTE = 500  # quantos eventos, no máximo, um serviço trata de uma vez
@@ -33,25 +34,26 @@ class Fila:
     """
 
     @erro_do_pika_vira_sem_conexao()
-    def __init__(self, conexao: Connection, nome_da_loja: str, servico: str, id_do_banco: int):
+    def __init__(self, conexao: Connection, nome_da_loja: str, servico: Servico, id_do_banco: int):
         self.exchange = nome_da_loja
-        self.servico = servico
-        self.nome = f"{nome_da_loja}.{servico}"
-        self.diagrama = Diagrama()
+        self.servico = servico.nome
+        self.nome = f"{nome_da_loja}.{servico.nome}"
+        self.diagrama = Diagrama(servico.nome, servico.ouve)
         self.entregues: deque[Evento] = deque()
         self.chegou_algum = threading.Event()
         self.hora_de_conferir = 0.0  # quando `esperar` pode conferir a conexão outra vez
         self.canal = conexao.channel()
         declarar(self.canal, nome_da_loja)
-        registrar_o_banco(self.canal, nome_da_loja, servico, id_do_banco)
+        registrar_o_banco(self.canal, nome_da_loja, servico.nome, id_do_banco)
         self.recibos = Recibos(self.canal)
         self.canal.basic_qos(prefetch_count=2 * LOTE)  # depois de dois lotes, espera um ack
-        self.canal.basic_consume(self.nome, self._ao_chegar, consumer_tag=servico)
+        self.canal.basic_consume(self.nome, self._ao_chegar, consumer_tag=servico.nome)
 
     @erro_do_pika_vira_sem_conexao()
     def publicar(self, eventos: list[Evento]) -> None:
         """Desenha e publica todos os eventos. Só depois espera o RabbitMQ guardar cada um."""
-        self.diagrama.desenhar(eventos)  # antes, para a seta aparecer antes do que ela causa
+        self.diagrama.desenhar_trabalho(eventos)  # um serviço só publica depois do COMMIT
+        self.diagrama.desenhar_saida(eventos)  # antes, para a seta aparecer antes do que ela causa
         for evento in eventos:
             rota = EVENTOS[evento.tipo]
             propriedades = BasicProperties(
@@ -82,7 +84,9 @@ class Fila:
 
     def receber(self) -> list[Evento]:
         """Devolve os eventos que já chegaram, até um LOTE. O RabbitMQ os guarda até o ack."""
-        return [self.entregues.popleft() for _ in range(min(LOTE, len(self.entregues)))]
+        eventos = [self.entregues.popleft() for _ in range(min(LOTE, len(self.entregues)))]
+        self.diagrama.desenhar_chegada(eventos)
+        return eventos
 
     @erro_do_pika_vira_sem_conexao()
     def ack(self, eventos: list[Evento]) -> None:

@@ -26,7 +26,7 @@ class Interferencia(NamedTuple):
 
 
 class FilaComFalhas:
-    """Envolve a fila de verdade. diagrama: o mesmo em que ela desenha os eventos que publica."""
+    """Envolve a fila de verdade. diagrama: o mesmo em que ela desenha os eventos."""
 
     def __init__(
         self, fila: FilaDeEventos, diagrama: Diagrama, servico: Servico, opcoes: Interferencia
@@ -52,6 +52,7 @@ class FilaComFalhas:
 
     def publicar(self, eventos: list[Evento]) -> None:
         """Quem morre aqui já gravou, e ninguém sabe. Com --passo, sai um evento a cada Enter."""
+        self.diagrama.desenhar_trabalho(eventos)  # antes da queda e da espera pelo Enter
         self._talvez_morrer("antes-de-responder")
         if not self.passo:
             self.fila.publicar(eventos)
@@ -68,7 +69,7 @@ class FilaComFalhas:
     def _talvez_morrer(self, quando: str) -> None:
         if not self.alvo or self.momento_da_falha != quando:
             return
-        self.diagrama.desenhar_queda(self.alvo, self.servico.nome, quando)
+        self.diagrama.desenhar_queda(self.alvo, quando)
         if self.como_voltar:
             dizer(self.como_voltar)
         morrer()

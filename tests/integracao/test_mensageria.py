@@ -15,6 +15,7 @@ from mensageria.recibos import Recibos
 from pedidos import criar
 from programas import compra, esperar
 from saga.coreografia import novo_evento
+from saga.servico import Servico
 
 NINGUEM = "amqp://127.0.0.1:1/"
 
@@ -28,7 +29,8 @@ def fila_de(rabbitmq):
     """fila_de(serviço) devolve a Fila dele, numa conexão nova."""
     nome = f"teste-{os.urandom(3).hex()}"
 
-    def abrir(servico):
+    def abrir(nome_do_servico):
+        servico = Servico(nome_do_servico, ouve={}, banco=Mock())
         conexao, _ = conectar(ler_enderecos())
         return Fila(conexoes.enter_context(conexao), nome, servico, id_do_banco=1)
 

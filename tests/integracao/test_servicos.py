@@ -8,8 +8,17 @@ import pytest
 from pika import BasicProperties
 
 from comum.terminal import MORTO
-from programas import ENVIO, ESTOQUE, GRAVAR, LANCADOR, PEDIDOS, esperar, sucessos
-from saga.coreografia import SERVICOS
+from programas import (
+    ENVIO,
+    ESTOQUE,
+    GRAVAR,
+    LANCADOR,
+    PEDIDOS,
+    esperar,
+    exigir_nesta_ordem,
+    sucessos,
+)
+from saga.coreografia import EVENTOS, SERVICOS
 
 pytestmark = pytest.mark.usefixtures("rabbitmq")
 
@@ -70,10 +79,11 @@ def test_no_seu_terminal_um_servico_so_cai_num_evento_a_que_nao_respondeu(maquin
     assert re.search("^p-2 .*Estoque cai", maquina.terminar(estoque, MORTO), re.M)
 
 
-def test_a_seta_e_a_queda_de_um_servico_ficam_sob_um_cabecalho_so(maquina, canal):
+def test_no_seu_terminal_um_servico_desenha_o_que_recebe_faz_e_publica(maquina, canal):
     envio = maquina.iniciar_servico("envio", "--falha depois-de-responder")
     canal.basic_publish(nome_da_loja(envio), "pagamento.aprovado", CORPO)
-    assert maquina.terminar(envio, MORTO).count("pedido  Pedidos") == 1
+    tela = maquina.terminar(envio, MORTO)
+    exigir_nesta_ordem(tela, "pagamento.aprovado", "despachar() ●", "envio.despachado", "Envio cai")
 
 
 def test_o_que_o_servico_nao_entende_vai_para_as_mortas_e_ele_segue(maquina, canal):
@@ -96,14 +106,20 @@ def test_um_caractere_de_controle_de_uma_mensagem_nao_chega_a_tela(maquina, cana
     assert "\033" not in estoque.tela
 
 
+def seta_que_sai_de(nome):
+    """Devolve a expressão regular de uma seta que o serviço só desenha depois de um COMMIT."""
+    tipos = [tipo for tipo, rota in EVENTOS.items() if rota.publicador == nome and rota.ouvintes]
+    return "|".join(tipos)
+
+
 @pytest.mark.parametrize("mortes", [4, pytest.param(40, marks=pytest.mark.longo)])
 def test_kill_com_a_fila_cheia_nao_perde_nem_repete_nada(maquina, mortes):
     maquina.abastecer(LANCADOR)
     servicos = dict(zip(SERVICOS, maquina.iniciar_servicos(*SERVICOS)))
     for nome in islice(cycle(SERVICOS), mortes):
-        setas = len(servicos[nome].linhas_com("[◄►]"))
+        setas = len(servicos[nome].linhas_com(seta_que_sai_de(nome)))
         maquina.rodar(f"{GRAVAR} --pedidos 300")
-        servicos[nome].esperar_linha("[◄►]", vezes=setas + 1)  # desenha logo antes de publicar
+        servicos[nome].esperar_linha(seta_que_sai_de(nome), vezes=setas + 1)
         servicos[nome].matar()
         servicos[nome] = maquina.iniciar_servico(nome)
     maquina.esperar_fim()
