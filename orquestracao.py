@@ -86,7 +86,7 @@ class Lancador:
 
         # 1. Gravar um pedido no banco de Pedidos. Quem o publica é esse serviço, no passo 3.
         if not self.opcoes.sem_pedido:
-            dizer("Gravo no banco de Pedidos, onde cada pedido espera os serviços:")
+            dizer("Faço a compra. Por enquanto, Pedidos só a grava no banco dele:")
             palavras = palavras_do_pedido(self.opcoes)
             status = self.gravar(palavras, com_pipe=self.opcoes.arquivo is None)
             if status != 0:
@@ -124,8 +124,8 @@ class Lancador:
     def iniciar_servicos(self) -> None:
         """Inicia, em ordem, os que você ainda não iniciou, menos o de um --falha sem QUANDO."""
         # Escrevemos tudo antes de iniciar o primeiro, porque ele logo começa a desenhar a saga.
-        fila = f"{self.relatorio.loja}.SERVIÇO"
-        dizer(f"Inicio os serviços, em ordem. Cada um tem a sua fila, {fila}:")
+        fila = f"{self.relatorio.loja}.{min(SERVICOS, key=len)}"  # a mais curta cabe na linha
+        dizer(f"Inicio os serviços, em ordem. Cada um tem a sua fila, como {fila}:")
         servicos = []
         for nome in SERVICOS:
             if nome in self.ja_iniciados:

@@ -22,7 +22,7 @@ from mensageria.conexao import (
 from saga.ambiente import ouvir_entrada
 
 # Não tomamos a porta de um RabbitMQ que já estava ligado, porque ele pode estar só reiniciando.
-SE_FOR_DESLIGADO = "rabbitmq: se ele for desligado, inicie rabbitmq.py de novo para ligar outro"
+SE_ELE_PARAR = "rabbitmq: se esse RabbitMQ parar, inicie rabbitmq.py de novo para ligar outro"
 
 
 def main() -> None:
@@ -61,7 +61,7 @@ def achar_ou_ligar() -> Popen[bytes] | None:
             conexao.close()
             aviso = "pronto" if nosso_no else f"usando o que responde em {onde}"
             if not nosso_no and servidor_instalado() and desta_maquina(maquina):
-                aviso += f"\n{SE_FOR_DESLIGADO}"
+                aviso += f"\n{SE_ELE_PARAR}"
             dizer(f"rabbitmq: {aviso}")  # numa escrita só, porque o lançador segue assim que a lê
             return nosso_no
 

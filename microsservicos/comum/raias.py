@@ -52,7 +52,7 @@ class Passo(NamedTuple):
     tipo: Tipo
     texto: str
     para: str = ""
-    nota: str = ""  # um complemento do texto
+    nota: str = ""  # um complemento do texto de uma seta
     numero: int = 0  # 0 se o passo não é numerado
 
 
@@ -106,9 +106,6 @@ class Raias:
     def _ponto(self, linha: str, passo: Passo) -> str:
         coluna = self.colunas[passo.de]
         linha = _sobrepor(linha, coluna, SINAIS.get(passo.tipo, "●"))
-        if passo.nota:  # depois da raia seguinte, para não cobrir a trava dela
-            seguinte = min(outra for outra in self.colunas.values() if outra > coluna)
-            linha = _ao_lado(linha, seguinte, seguinte, passo.nota)
         return _ao_lado(linha, coluna, coluna, passo.texto)
 
     def _seta(self, linha: str, passo: Passo) -> str:
@@ -138,7 +135,7 @@ def _ao_lado(linha: str, esquerda: int, direita: int, texto: str) -> str:
     """Escreve à direita de um trecho da linha ou, se ali não cabe, do lado que tem mais espaço."""
     a_direita, a_esquerda = _espaco_a_direita(direita), esquerda - MARGEM - 2
     if a_direita >= min(len(texto), a_esquerda):
-        return _sobrepor(linha, direita + 1, f" {abreviar(texto, a_direita)} ")
+        return _sobrepor(linha, direita + 1, f" {abreviar(texto, a_direita)}")
     texto = f" {abreviar(texto, a_esquerda)} "
     return _sobrepor(linha, esquerda - len(texto), texto)
 

@@ -150,12 +150,12 @@ class LogComPassos(Log):
     def decidir(self, id: str) -> None:
         """Grava primeiro, para que uma morte neste passo já encontre a decisão no disco."""
         super().decidir(id)
-        self.rede.dar_passo(id, COORDENADOR, "log", "CONFIRMAR", nota="no log")
+        self.rede.dar_passo(id, COORDENADOR, "log", "log: CONFIRMAR")
 
     def decidiu(self, id: str) -> bool:
         """Consulta o log e mostra o que achou."""
         decidido = super().decidiu(id)
-        texto = "o log tem CONFIRMAR" if decidido else "não há decisão gravada: ABORTAR"
+        texto = "lê CONFIRMAR" if decidido else "não há decisão gravada: ABORTAR"
         self.rede.dar_passo(id, COORDENADOR, "log", texto)
         return decidido
 

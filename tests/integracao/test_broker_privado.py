@@ -87,7 +87,7 @@ def troca(tmp_path_factory):
 
 
 def test_se_o_rabbitmq_emprestado_e_desligado_iniciar_rabbitmq_py_de_novo_liga_outro(troca):
-    conselho = "se ele for desligado, inicie rabbitmq.py de novo"
+    conselho = "se esse RabbitMQ parar, inicie rabbitmq.py de novo"
     exigir_nesta_ordem(troca, conselho, "ligando um em", "pedido.concluido")
 
 
@@ -165,11 +165,11 @@ def vizinha(servidor, maquina):
 
 
 def test_quem_ligou_o_no_nao_da_conselho_porque_liga_outro_sozinho(servidor):
-    assert "se ele for desligado" not in servidor.programas[0].tela
+    assert "se esse RabbitMQ parar" not in servidor.programas[0].tela
 
 
 def test_quem_usa_o_rabbitmq_de_outro_diz_o_que_fazer_se_ele_for_desligado(vizinha):
-    rabbitmq = vizinha.iniciar(RABBITMQ, ate="se ele for desligado")
+    rabbitmq = vizinha.iniciar(RABBITMQ, ate="se esse RabbitMQ parar")
     assert "inicie rabbitmq.py de novo" in rabbitmq.tela
 
 
@@ -186,7 +186,7 @@ socket.create_server = recusar"""
 def test_quem_nao_teria_como_ligar_outro_nao_promete_isso(vizinha, ambiente):
     vizinha.rodar_antes(ambiente)
     tela = vizinha.rodar(f"{LANCADOR} --ate-concluir")
-    assert "usando o que responde" in tela and "se ele for desligado" not in tela
+    assert "usando o que responde" in tela and "se esse RabbitMQ parar" not in tela
 
 
 def test_se_o_rabbitmq_de_outra_maquina_recusa_a_senha_a_tela_nao_culpa_o_ip(vizinha):

@@ -59,7 +59,7 @@ ACHADOS = {
     "2pc 1": "sempre fecham",
     "2pc 2": "Carla pagou R$ 25,00, e nenhum pacote",
     "2pc 3": "ninguém pagou, e um pacote",
-    "2pc 4": "o log tem CONFIRMAR",
+    "2pc 4": "lê CONFIRMAR",
     "2pc 5": "Ana pagou R$ 50,00, e nenhum pacote",
     "saga 1": "compensa: estornar",
     "saga 2": "p-1 fica pendente.",

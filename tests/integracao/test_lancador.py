@@ -91,12 +91,12 @@ def test_a_morte_do_lancador_leva_todos(maquina):
 
 PRIMEIRA_TELA = """\
 Sou o lançador: digito os comandos por você e não participo da saga.
-Gravo no banco de Pedidos, onde cada pedido espera os serviços:
+Faço a compra. Por enquanto, Pedidos só a grava no banco dele:
   python microsservicos/servico_pedidos.py --so-gravar
 Procuro o RabbitMQ, que guarda as filas (Ctrl-C encerra):
   python microsservicos/rabbitmq.py
 rabbitmq: …
-Inicio os serviços, em ordem. Cada um tem a sua fila, {loja}.SERVIÇO:
+Inicio os serviços, em ordem. Cada um tem a sua fila, como {loja}.envio:
   python microsservicos/servico_pedidos.py --sem-pedido
   python microsservicos/servico_estoque.py
   python microsservicos/servico_pagamentos.py
@@ -121,7 +121,7 @@ tela = pathlib.Path(__file__).with_name("tela 0")
 escrever = print
 
 def atrasar_a_segunda_linha(*textos, **opcoes):
-    if "se ele for desligado" in str(textos):
+    if "se esse RabbitMQ parar" in str(textos):
         time.sleep(0.2)
     escrever(*textos, **opcoes)
 

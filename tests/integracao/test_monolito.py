@@ -34,7 +34,13 @@ def test_com_poucos_pedidos_a_tela_nao_os_conta(maquina):
 
 def test_o_nono_passo_e_a_decisao_e_mostra_as_quatro_travas(maquina):
     nono = passos_desenhados(maquina.rodar(MONOLITO))[8]
-    assert "CONFIRMAR" in nono and nono.count("█") == 4
+    assert "● log: CONFIRMAR█" in nono and nono.count("█") == 4
+
+
+@pytest.mark.parametrize("passo, leitura", [(8, "gravada: ABORTAR█"), (9, "● lê CONFIRMAR  █")])
+def test_a_leitura_do_log_deixa_ver_a_trava_que_vem_depois_do_texto(maquina, passo, leitura):
+    maquina.rodar(f"{MONOLITO} --cair-em {passo}", MORTO)
+    assert leitura in maquina.rodar(f"{MONOLITO} --recuperar")
 
 
 @pytest.mark.parametrize(

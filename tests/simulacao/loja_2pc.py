@@ -201,7 +201,7 @@ class LogSimulado(LogComPassos):
     def decidir(self, id: str) -> None:
         """Uma decisão já tem o seu passo."""
         self._gravar(f"{id} CONFIRMAR")
-        self.rede.dar_passo(id, COORDENADOR, "log", "CONFIRMAR", nota="no log")
+        self.rede.dar_passo(id, COORDENADOR, "log", "log: CONFIRMAR")
 
     def decidiu(self, id: str) -> bool:
         """Só do código da loja sabemos que, sem uma decisão, ele vai abortar."""
