@@ -43,7 +43,7 @@ class LinhaDeComando(ArgumentParser):
         opcao = grupo.add_argument
         opcao("--cenario", choices=list(CENARIOS), help="o padrão é sucesso")
         opcao("--cliente", help="para um pedido seu; o que faltar vem do cenário")
-        opcao("--produto")
+        opcao("--produto", help="um só; para um pedido com vários produtos, use --arquivo")
         opcao("--quantidade", type=int)
         opcao("--cep")
         opcao("--pedidos", metavar="N", type=inteiro(1), help="N vezes o mesmo pedido")

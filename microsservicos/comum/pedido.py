@@ -99,17 +99,17 @@ def conferir_pedido(pedido: object) -> None:
     if not isinstance(pedido, dict):
         raise ValueError("use um objeto JSON, entre { e }")
     if "id" in pedido and not _tem_formato(ID, pedido["id"]):
-        raise ValueError("id: use de 1 a 64 caracteres entre A-Z a-z 0-9 . _ -")
+        raise ValueError("id: use um texto de 1 a 64 caracteres (A-Z a-z 0-9 . _ -)")
     if not _nome_valido(pedido.get("cliente")):
-        raise ValueError("cliente: use de 1 a 64 caracteres, sem nenhum invisível")
+        raise ValueError("cliente: use um texto de 1 a 64 caracteres, nenhum invisível")
     if not _tem_formato(CEP, pedido.get("cep")):
-        raise ValueError("cep: use oito dígitos, com ou sem hífen")
+        raise ValueError('cep: use um texto de oito dígitos, como "01310-100"')
     itens = pedido.get("itens")
     if not isinstance(itens, list) or not 1 <= len(itens) <= 50:
         raise ValueError("itens: use uma lista com 1 a 50 itens")
     for item in itens:
         if not isinstance(item, dict) or not _nome_valido(item.get("produto")):
-            raise ValueError("itens: cada um precisa de um produto, com 1 a 64 caracteres")
+            raise ValueError("itens: cada um precisa de um produto (texto de 1 a 64 caracteres)")
         if type(item.get("quantidade")) is not int or not 1 <= item["quantidade"] <= 1000:
             raise ValueError("quantidade: use um número inteiro de 1 a 1000")
     if len({item["produto"] for item in itens}) < len(itens):

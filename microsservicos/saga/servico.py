@@ -9,7 +9,7 @@ tabela das respostas é a caixa de entrada (inbox) e a caixa de saída (outbox) 
 from collections.abc import Callable, Mapping
 from typing import Protocol
 
-from comum.banco import Banco, transacao
+from comum.banco import Banco, transacao  # este arquivo não roda sozinho: rode orquestracao.py
 from comum.pedido import Pedido
 from saga.coreografia import Evento
 from saga.validacao import conferir_resposta

@@ -1,6 +1,7 @@
 """O que o usuário traz: pedidos, opções, pastas e o ambiente. O que não serve vira uma linha."""
 
 import json
+import re
 import sqlite3
 import sys
 from contextlib import closing
@@ -157,6 +158,16 @@ def test_um_valor_que_nao_serve_e_recusado_com_os_que_servem(maquina, opcao, err
 
 def test_uma_opcao_abreviada_e_recusada(maquina):
     assert "unrecognized arguments: --limp" in erro_do_argparse(maquina, f"{MONOLITO} --limp")
+
+
+def test_a_ajuda_de_produto_diz_como_pedir_varios(maquina):
+    maquina.ambiente["COLUMNS"] = "1000"  # para a ajuda de cada opção caber numa linha
+    assert re.search("--produto .*um só.*vários.*--arquivo", maquina.rodar(f"{MONOLITO} --help"))
+
+
+def test_o_traceback_do_centro_da_saga_rodado_sozinho_diz_o_que_rodar(maquina):
+    tela = maquina.rodar("microsservicos/saga/servico.py", status=1)
+    exigir_nesta_ordem(tela, "Traceback", "não roda sozinho", LANCADOR)
 
 
 # --- a pasta de dados ---

@@ -21,7 +21,6 @@ PEDIDO = {**COMPRA, "id": "p-1", "total": 5000, "motivo": None}
         ({"id": "p" * 65}, "^id:"),
         ({"cliente": ""}, "cliente"),
         ({"cliente": "\033[2J"}, "cliente"),
-        ({"cep": 13101000}, "cep"),
         ({"cep": "01310-100\n"}, "cep"),
         ({"itens": []}, "itens"),
         ({"itens": [LIVRO, LIVRO]}, "itens"),
@@ -33,6 +32,20 @@ PEDIDO = {**COMPRA, "id": "p-1", "total": 5000, "motivo": None}
 )
 def test_um_pedido_malformado_e_recusado_com_o_nome_do_campo(campos, citado):
     with pytest.raises(ValueError, match=citado):
+        conferir_pedido_novo(COMPRA | campos)
+
+
+@pytest.mark.parametrize(
+    "campos, citado",
+    [
+        ({"id": 7}, "^id"),
+        ({"cliente": 7}, "^cliente"),
+        ({"cep": 30130010}, "^cep"),
+        ({"itens": [{**LIVRO, "produto": 7}]}, "produto"),
+    ],
+)
+def test_a_recusa_de_um_numero_no_lugar_de_um_texto_pede_um_texto(campos, citado):
+    with pytest.raises(ValueError, match=f"{citado}.*texto"):
         conferir_pedido_novo(COMPRA | campos)
 
 
