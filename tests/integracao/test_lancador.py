@@ -10,6 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from comum.terminal import MORTO
 from programas import (
     ESTOQUE,
     GRAVAR,
@@ -25,36 +26,44 @@ from programas import (
 pytestmark = pytest.mark.usefixtures("rabbitmq")
 
 OPCOES = "microsservicos/comum/opcoes.py"
-# A tela só mostra a ordem dos comandos. Este código anota a ordem em que os processos são criados.
-ANOTAR_OS_INICIADOS = """
-import pathlib, sys
+# A tela só mostra comandos. Este código anota, em ordem, os processos que são criados e mortos.
+ANOTAR_OS_PROCESSOS = """
+import pathlib, subprocess
 
-def anotar(acao, argumentos):
-    if acao == "subprocess.Popen":
-        with pathlib.Path(__file__).with_name("iniciados").open("a", encoding="utf-8") as arquivo:
-            print(argumentos[1], file=arquivo)  # o comando
+def anotar(lista, comando):
+    with pathlib.Path(__file__).with_name(lista).open("a", encoding="utf-8") as arquivo:
+        print(comando, file=arquivo)
 
-sys.addaudithook(anotar)
+class Processo(subprocess.Popen):
+    def __init__(self, comando, **opcoes):
+        anotar("iniciados", comando)
+        super().__init__(comando, **opcoes)
+
+    def kill(self):
+        anotar("mortos", self.args)
+        super().kill()
+
+subprocess.Popen = Processo
 """
+OS_QUATRO = ["servico_pedidos", "servico_estoque", "servico_pagamentos", "servico_envio"]
+
+
+def anotados(lancador, lista):
+    """Devolve os programas que ANOTAR_OS_PROCESSOS pôs em "iniciados" ou em "mortos"."""
+    comandos = lancador.saida.with_name(lista).read_text("utf-8")
+    return re.findall(r"microsservicos/(\w+)\.py", comandos)
 
 
 @pytest.fixture(scope="module")
 def ocioso(tmp_path_factory):
     """Um lançador sem pedidos, para os testes que não mudam nada nele."""
     with Maquina(tmp_path_factory.mktemp("ocioso")) as maquina:
-        maquina.rodar_antes(ANOTAR_OS_INICIADOS)
+        maquina.rodar_antes(ANOTAR_OS_PROCESSOS)
         yield maquina.iniciar(f"{LANCADOR} --sem-pedido", ate="envio: ouvindo")
 
 
 def test_os_programas_sao_iniciados_em_ordem(ocioso):
-    comandos = ocioso.saida.with_name("iniciados").read_text("utf-8")
-    assert re.findall(r"microsservicos/(\w+)\.py", comandos) == [
-        "rabbitmq",
-        "servico_pedidos",
-        "servico_estoque",
-        "servico_pagamentos",
-        "servico_envio",
-    ]
+    assert anotados(ocioso, "iniciados") == ["rabbitmq", *OS_QUATRO]
 
 
 def test_a_primeira_linha_diz_o_que_ele_e_e_depois_que_nao_participa_da_saga(ocioso):
@@ -280,7 +289,22 @@ def test_sem_outro_programa_nao_ha_aviso(ocioso):
     assert not ocioso.linhas_com("Atenção|outro terminal")
 
 
-# --- o veredito ---
+# --- o fim e o veredito ---
+
+
+@pytest.mark.so_linux
+def test_so_o_lancador_esta_no_grupo_de_processos_que_recebe_o_ctrl_c(em_aula):
+    pids = em_aula.maquina.processos()
+    grupo = os.getpgid(em_aula.lancador.pid)
+    assert len(pids) == 6  # o lançador, rabbitmq.py e os quatro serviços
+    assert [pid for pid in pids if os.getpgid(pid) == grupo] == [em_aula.lancador.pid]
+
+
+def test_no_fim_o_rabbitmq_morre_depois_dos_servicos(maquina):
+    maquina.rodar_antes(ANOTAR_OS_PROCESSOS)
+    lancador = maquina.iniciar(f"{LANCADOR} --ate-concluir")
+    maquina.terminar(lancador)
+    assert anotados(lancador, "mortos") == [*OS_QUATRO, "rabbitmq"]
 
 
 @pytest.mark.so_linux
@@ -388,14 +412,52 @@ def test_uma_falha_nao_cai_sobre_um_pedido_antigo(maquina):
     assert maquina.fins() == {"p-1": "pendente"}
 
 
+RABBITMQ_SO_RESPONDE_DEPOIS_DE_PAGAMENTOS = """
+import pathlib, sys, time
+
+tela = pathlib.Path(__file__).with_name("tela 0")
+while "rabbitmq.py" in sys.argv[0] and b"servico_pagamentos.py" not in tela.read_bytes():
+    time.sleep(0.02)
+"""
+
+
+@pytest.fixture(scope="module")
+def apressado(tmp_path_factory):
+    """Você inicia Pagamentos antes de o RabbitMQ responder. Ele cai, volta, e você tecla Ctrl-C."""
+    with Maquina(tmp_path_factory.mktemp("apressado")) as maquina:
+        maquina.rodar_antes(ANOTAR_OS_PROCESSOS + RABBITMQ_SO_RESPONDE_DEPOIS_DE_PAGAMENTOS)
+        lancador = maquina.iniciar(f"{LANCADOR} --falha pagamentos:antes-de-responder")
+        lancador.digitar("pagamentos", ate="pagamentos morreu|pedido.concluido")
+        iniciados_ate_a_queda = anotados(lancador, "iniciados")
+        lancador.digitar("pagamentos")
+        lancador.esperar_linha("pedido.concluido")
+        lancador.send_signal(signal.SIGINT)
+        tela = maquina.terminar(lancador)
+        return SimpleNamespace(iniciados_ate_a_queda=iniciados_ate_a_queda, tela=tela)
+
+
+@pytest.mark.so_linux
+def test_um_servico_que_voce_ja_iniciou_nao_e_iniciado_outra_vez(apressado):
+    assert apressado.iniciados_ate_a_queda.count("servico_pagamentos") == 1
+
+
+@pytest.mark.so_linux
+def test_uma_falha_tambem_atinge_o_servico_que_voce_inicia_pelo_nome(apressado):
+    exigir_nesta_ordem(apressado.tela, "Pagamentos cai antes de responder", "pedido.concluido")
+
+
+@pytest.mark.so_linux
+def test_se_o_servico_caiu_a_tela_nao_diz_que_ninguem_caiu(apressado):
+    assert "Pagamentos cai" in apressado.tela and "ninguém caiu" not in apressado.tela
+
+
 @pytest.mark.longo
-def test_uma_falha_tambem_atinge_o_servico_que_voce_inicia_pelo_nome(maquina):
-    lancador = maquina.iniciar(f"{LANCADOR} --falha pagamentos:antes-de-responder")
-    lancador.digitar(
-        "pagamentos"
-    )  # antes de o RabbitMQ responder e de o lançador iniciar os quatro
-    lancador.esperar_linha("Pagamentos cai antes de responder|pedido.concluido")
-    assert not lancador.linhas_com("pedido.concluido")
+def test_o_status_de_uma_falha_e_um_erro_no_processo_que_nao_recebeu_a_opcao(maquina):
+    fim = 'return novo_evento("estoque.reservado", pedido)'
+    maquina.editar(ESTOQUE, fim, f"raise SystemExit({MORTO})")
+    lancador = maquina.iniciar(f"{LANCADOR} --falha estoque:antes-de-gravar", ate="estoque morreu")
+    lancador.digitar("estoque", ate="estoque (morreu|parou)")
+    assert lancador.linhas_com("estoque parou")
 
 
 @pytest.mark.longo
