@@ -19,7 +19,7 @@ from mensageria.conexao import (
     conectar,
     ler_enderecos,
 )
-from saga.ambiente import ouvir_entrada
+from saga.ambiente import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ, ouvir_entrada
 
 # Não tomamos a porta de um RabbitMQ que já estava ligado, porque ele pode estar só reiniciando.
 SE_ELE_PARAR = "rabbitmq: se esse RabbitMQ parar, inicie rabbitmq.py de novo para ligar outro"
@@ -59,10 +59,10 @@ def achar_ou_ligar() -> Popen[bytes] | None:
             time.sleep(0.2)
         else:
             conexao.close()
-            aviso = "pronto" if nosso_no else f"usando o que responde em {onde}"
+            aviso = LIGOU_UM_RABBITMQ if nosso_no else f"{ACHOU_UM_RABBITMQ} em {onde}"
             if not nosso_no and servidor_instalado() and desta_maquina(maquina):
                 aviso += f"\n{SE_ELE_PARAR}"
-            dizer(f"rabbitmq: {aviso}")  # numa escrita só, porque o lançador segue assim que a lê
+            dizer(aviso)  # numa escrita só, porque o lançador segue assim que a lê
             return nosso_no
 
 

@@ -23,7 +23,17 @@ from comum.pedido import CENARIOS, PedidoNovo, novo_pedido
 from comum.terminal import configurar_terminal, dizer, sair_com_erro, variavel
 from mensageria.conexao import URL_PADRAO, ler_enderecos
 from principal import abrir_o_banco_de_pedidos
-from programas import LANCADOR, MONOLITO, PRAZO, RABBITMQ, Maquina, Programa, em_linhas, esperar
+from programas import (
+    LANCADOR,
+    MONOLITO,
+    PRAZO,
+    RABBITMQ,
+    RABBITMQ_RESPONDEU,
+    Maquina,
+    Programa,
+    em_linhas,
+    esperar,
+)
 from rede_lenta import ligar_rede_lenta
 from saga.caixa_de_saida import ServicoDePedidos
 from saga.coreografia import SERVICOS
@@ -62,9 +72,9 @@ def main() -> None:
 def exigir_o_rabbitmq(maquina: Maquina) -> None:
     """Inicia rabbitmq.py. Se ele não acha nem liga um, encerra este programa com o motivo dele."""
     rabbitmq = maquina.iniciar(RABBITMQ)
-    desfechos = "pronto|usando o que|esperando"
+    desfechos = f"{RABBITMQ_RESPONDEU}|esperando"
     esperar(lambda: rabbitmq.linhas_com(desfechos) or rabbitmq.poll(), "o RabbitMQ")
-    if not rabbitmq.linhas_com("pronto|usando o que"):
+    if not rabbitmq.linhas_com(RABBITMQ_RESPONDEU):
         sair_com_erro(rabbitmq.tela.splitlines()[-1])
 
 

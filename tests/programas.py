@@ -17,6 +17,7 @@ from typing import Any
 
 from comum.pasta import RAIZ
 from comum.terminal import LARGURA
+from saga.ambiente import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ
 
 MONOLITO = "monolito/app.py"
 LANCADOR = "orquestracao.py"
@@ -26,6 +27,7 @@ ESTOQUE = "microsservicos/servico_estoque.py"
 PAGAMENTOS = "microsservicos/servico_pagamentos.py"
 ENVIO = "microsservicos/servico_envio.py"
 GRAVAR = f"{PEDIDOS} --so-gravar"
+RABBITMQ_RESPONDEU = f"{re.escape(LIGOU_UM_RABBITMQ)}|{re.escape(ACHOU_UM_RABBITMQ)}"
 PRAZO = 120  # segundos para cada condição; com folga, para que uma máquina lenta não falhe
 
 

@@ -21,6 +21,9 @@ from saga.validacao import conferir_servico
 
 DO_LANCADOR = bool(variavel("DO_LANCADOR"))  # se foi orquestracao.py que iniciou este programa
 ENTER = threading.Event()  # depois de `ouvir_entrada`, é marcado a cada Enter
+# rabbitmq.py escreve uma destas frases quando o RabbitMQ responde, e o lançador espera por elas.
+LIGOU_UM_RABBITMQ = "rabbitmq: pronto"
+ACHOU_UM_RABBITMQ = "rabbitmq: usando o que responde"
 # É um banco, porque vários serviços podem criá-lo ao mesmo tempo. `rm *.db*` o apaga com os outros.
 ARQUIVO_DO_NOME = "loja.db"
 TABELA_DO_NOME = """

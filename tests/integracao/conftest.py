@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from programas import RABBITMQ, Maquina
+from programas import RABBITMQ, RABBITMQ_RESPONDEU, Maquina
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
@@ -28,7 +28,7 @@ def maquina(tmp_path: Path) -> Iterator[Maquina]:
 def rabbitmq(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     """Um RabbitMQ para todos os testes: o que responde em RABBITMQ_URL, ou um ligado agora."""
     with Maquina(tmp_path_factory.mktemp("rabbitmq")) as servidor:
-        servidor.iniciar(RABBITMQ, ate="pronto|usando o que responde")
+        servidor.iniciar(RABBITMQ, ate=RABBITMQ_RESPONDEU)
         yield
 
 

@@ -350,6 +350,15 @@ def test_so_gravar_nao_precisa_do_pika(maquina):
     assert maquina.fins() == {"p-1": "pendente"}
 
 
+@pytest.mark.parametrize(
+    "opcao, dito", [("--estado", '"livro": 100'), ("--limpar", "restaurados"), ("--help", "usage")]
+)
+def test_o_lancador_nao_precisa_do_pika_quando_nao_inicia_ninguem(maquina, opcao, dito):
+    maquina.rodar_antes("import sys; sys.modules['pika'] = None")
+    maquina.dados.mkdir()
+    assert dito in maquina.rodar(f"{LANCADOR} {opcao}")
+
+
 def test_sem_o_rabbitmq_instalado_a_linha_aponta_a_pagina_da_instalacao(isolada):
     isolada.rodar_antes("import shutil; shutil.which = lambda nome: None")
     assert "microsservicos/INSTALACAO.md" in isolada.recusa(RABBITMQ)

@@ -4,6 +4,7 @@ import os
 import re
 import shutil
 import signal
+import socket
 import sqlite3
 from contextlib import ExitStack, closing
 from types import SimpleNamespace
@@ -314,6 +315,16 @@ def test_ctrl_c_mostra_o_veredito(maquina):
     assert maquina.terminar(lancador).endswith("tudo certo\n")
 
 
+@pytest.mark.so_linux
+@pytest.mark.parametrize("opcao, status", [("--ate-concluir", 1), ("", 0)])
+def test_ctrl_c_com_um_pedido_pendente_so_e_um_erro_com_ate_concluir(maquina, opcao, status):
+    with socket.create_server(("127.0.0.1", 0)) as mudo:  # sem um RabbitMQ, o pedido não anda
+        maquina.ambiente["RABBITMQ_URL"] = f"amqp://127.0.0.1:{mudo.getsockname()[1]}/"
+        lancador = maquina.iniciar(f"{LANCADOR} {opcao}", ate="rabbitmq.py")
+        lancador.send_signal(signal.SIGINT)
+        exigir_nesta_ordem(maquina.terminar(lancador, status), "p-1 pendente", "Veredito")
+
+
 def test_um_veredito_que_falha_da_status_1(maquina):
     maquina.rodar(f"{LANCADOR} --limpar")
     maquina.sql("microsservicos/estoque", "UPDATE produtos SET quantidade = quantidade - 1")
@@ -487,6 +498,13 @@ def test_um_campo_novo_viaja_com_o_pedido(maquina):
     maquina.editar(PEDIDOS, '"motivo": None}', '"motivo": None, "cupom": "NATAL"}')
     maquina.rodar(f"{LANCADOR} --ate-concluir")
     assert "NATAL" in maquina.sql("microsservicos/envio", "SELECT corpo FROM respostas")[0][0]
+
+
+@pytest.mark.longo
+def test_o_lancador_entende_rabbitmq_py_mesmo_com_outras_palavras(maquina):
+    maquina.editar("microsservicos/saga/ambiente.py", "usando o que responde", "achei um")
+    tela = maquina.rodar(f"{LANCADOR} --ate-concluir")
+    exigir_nesta_ordem(tela, "rabbitmq: achei um", "p-1 concluido")
 
 
 def criar_a_opcao(maquina, linha='opcao("--cupom")'):

@@ -14,7 +14,8 @@ PODE_IMPORTAR = {  # além da biblioteca padrão e de comum/
     "microsservicos/saga": {"saga"},
     "microsservicos/mensageria": {"saga", "mensageria", "pika"},
     "microsservicos": {"saga", "mensageria", "principal"},
-    ".": {"saga", "apoio_do_lancador"},
+    "microsservicos/lancador": {"saga", "mensageria", "lancador"},
+    ".": {"saga", "lancador"},
 }
 ARQUIVOS = [*RAIZ.glob("monolito/**/*.py"), *RAIZ.glob("microsservicos/**/*.py")]
 PASTAS = [".", *sorted({arquivo.parent.relative_to(RAIZ).as_posix() for arquivo in ARQUIVOS})]
