@@ -43,8 +43,8 @@ def lancar(opcoes: Namespace, pasta: Pasta) -> int:
     """Roda até um Ctrl-C ou, com --ate-concluir, o último pedido. Devolve o status de saída."""
     rabbitmq = Programa("rabbitmq", ["microsservicos/rabbitmq.py"], pasta, capturar_saida=True)
     servicos = [programa_do_servico(nome, opcoes, pasta) for nome in SERVICOS]
-    # Ao ser criado, o supervisor olha os bancos. Isso precisa vir antes do passo 1, para ele saber
-    # que pedidos já existiam e que bancos outro programa já tinha aberto.
+    # O supervisor é quem vigia esses programas. Ele precisa ser criado antes do passo 1, porque
+    # anota que pedidos já existiam e que bancos outro programa já tinha aberto.
     supervisor = Supervisor(rabbitmq, servicos, opcoes, pasta)
     dizer("Sou o lançador: digito os comandos por você e não participo da saga.")
 
@@ -65,8 +65,9 @@ def lancar(opcoes: Namespace, pasta: Pasta) -> int:
         supervisor.esperar_o_rabbitmq()
 
         # 3. Iniciar Pedidos, Estoque, Pagamentos e Envio, nesta ordem.
+        a_iniciar = supervisor.escolher_e_mostrar_servicos()
         variaveis = supervisor.variaveis_de_ambiente()
-        for servico in supervisor.anunciar_servicos():
+        for servico in a_iniciar:
             servico.iniciar(variaveis)
 
         # 4. Manter os programas rodando e obedecer ao que você digita.
@@ -86,10 +87,12 @@ def programa_do_servico(nome: str, opcoes: Namespace, pasta: Pasta) -> Programa:
         comando.append("--sem-pedido")  # não cria outro pedido, mas publica o do passo 1
     if opcoes.passo:
         comando.append("--passo")
-    falha = []
+
+    # Com --falha QUEM:QUANDO, o serviço cai sozinho. Sem o QUANDO, o passo 3 nem o inicia.
+    opcao_de_falha = []
     if opcoes.falha and opcoes.falha.quem == nome and opcoes.falha.quando:
-        falha = ["--falha", opcoes.falha.quando]
-    return Programa(nome, comando, pasta, falha)
+        opcao_de_falha = ["--falha", opcoes.falha.quando]
+    return Programa(nome, comando, pasta, opcao_de_falha)
 
 
 def ler_opcoes() -> Namespace:

@@ -103,7 +103,7 @@ def conferir_pedido(pedido: object) -> None:
     if not _nome_valido(pedido.get("cliente")):
         raise ValueError("cliente: use um texto de 1 a 64 caracteres, nenhum invisível")
     if not _tem_formato(CEP, pedido.get("cep")):
-        raise ValueError('cep: use um texto de oito dígitos, como "01310-100"')
+        raise ValueError('cep: use um texto de oito dígitos, como "01310-100" ou "01310100"')
     itens = pedido.get("itens")
     if not isinstance(itens, list) or not 1 <= len(itens) <= 50:
         raise ValueError("itens: use uma lista com 1 a 50 itens")

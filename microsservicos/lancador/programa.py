@@ -23,7 +23,7 @@ class Programa:
     nome: str  # o que você digita para matá-lo ou iniciá-lo, como "envio"
     comando: list[str]  # o arquivo e as opções, como ["microsservicos/servico_envio.py", "--passo"]
     pasta: Pasta
-    falha: Sequence[str] = ()  # como ["--falha", "antes-de-gravar"]
+    opcao_de_falha: Sequence[str] = ()  # como ["--falha", "antes-de-gravar"]
     capturar_saida: bool = False  # se o que ele escreve vai para `processo.stdout`, em vez da tela
     preso_ao_lancador: bool = True
 
@@ -35,7 +35,7 @@ class Programa:
     def proximo_comando(self) -> list[str]:
         """Só o primeiro início leva --falha. Senão, o serviço voltaria só para cair de novo."""
         if self.vezes_iniciado == 0:
-            return [*self.comando, *self.falha]
+            return [*self.comando, *self.opcao_de_falha]
         return self.comando
 
     def mostrar_comando(self) -> None:
@@ -86,7 +86,7 @@ class Programa:
 
     def foi_a_falha(self, status: int) -> bool:
         """Diz se o último processo, que terminou com este status, caiu por causa de --falha."""
-        recebeu_a_opcao = bool(self.falha) and self.vezes_iniciado == 1
+        recebeu_a_opcao = bool(self.opcao_de_falha) and self.vezes_iniciado == 1
         return recebeu_a_opcao and status == MORTO
 
 

@@ -96,7 +96,7 @@ class Supervisor:
 
     # --- os comandos dos serviços ---
 
-    def anunciar_servicos(self) -> list[Programa]:
+    def escolher_e_mostrar_servicos(self) -> list[Programa]:
         """Mostra os comandos dos serviços que falta iniciar e devolve esses serviços, em ordem.
 
         Escrevemos tudo antes de iniciar o primeiro, porque ele logo começa a desenhar a saga.
@@ -104,7 +104,7 @@ class Supervisor:
         if self.acabou():  # por um Ctrl-D durante a espera pelo RabbitMQ, por exemplo
             apoio.avisar_dos_bancos_em_uso(self.bancos_em_uso)
             return []
-        nome_curto = min((servico.nome for servico in self.servicos), key=len)  # cabe na linha
+        nome_curto = min((servico.nome for servico in self.servicos), key=len)  # para a linha caber
         fila = f"{self.relatorio.loja}.{nome_curto}"
         dizer(f"Inicio os serviços, em ordem. Cada um tem a sua fila, como {fila}:")
         a_iniciar = []
@@ -112,7 +112,7 @@ class Supervisor:
             nome = servico.nome
             if servico.vezes_iniciado > 0:  # você digitou o nome dele durante a espera
                 continue
-            if self.opcoes.falha == QuemCai(nome, quando=""):
+            if self.opcoes.falha == QuemCai(nome, quando=""):  # como em --falha envio
                 dizer(f"{nome} está fora do ar. Para ele voltar, digite {nome}", "vermelho")
             else:
                 servico.mostrar_comando()
@@ -142,7 +142,7 @@ class Supervisor:
 
     def _tratar_a_morte(self, programa: Programa) -> None:
         """Reinicia quem foi morto de fora. Quem caiu por --falha ou por um erro espera por você."""
-        status = programa.esperar_o_fim()
+        status = programa.esperar_o_fim()  # não demora, porque ele já morreu
         quem = self._nome_na_tela(programa)
         if status < 0:  # morto por um sinal; no Windows não há sinais, e quem morre fica morto
             dizer(f"{quem} morreu e já volta", "vermelho")
@@ -172,7 +172,8 @@ class Supervisor:
 
     def _matar_ou_iniciar(self, programa: Programa) -> None:
         """Mata o programa que está rodando ou inicia o que está parado."""
-        if processo := programa.processo:
+        processo = programa.processo  # depois de `matar`, o programa não o guarda mais
+        if processo:
             programa.matar()
             dizer(f"{self._nome_na_tela(programa)} morreu", "vermelho")
             if processo is self.quem_achou_um_ligado:
@@ -209,6 +210,8 @@ class Supervisor:
         sem_erros = self.relatorio.mostrar_veredito()
         if apoio.ha_pendentes(self.pasta):
             dizer(f"Para terminar: {apoio.como_terminar(self.pasta)}")
-        if any(servico.falha and not servico.ja_caiu_por_falha for servico in self.servicos):
+        if any(
+            servico.opcao_de_falha and not servico.ja_caiu_por_falha for servico in self.servicos
+        ):
             dizer("--falha: ninguém caiu")
         return 0 if sem_erros and not self.interrompido else 1

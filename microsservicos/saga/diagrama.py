@@ -26,8 +26,8 @@ def passos_de(evento: Evento) -> list[Passo]:
 class Diagrama:
     """A parte do desenho que cabe a um serviço. servico: o nome dele. ouve: o OUVE dele.
 
-    No seu terminal, um serviço desenha o que recebe, o que faz e o que publica. Sob o lançador,
-    todos dividem a mesma tela, e cada um só desenha o que publica.
+    Num terminal só dele, um serviço desenha o que recebe, o que faz e o que publica. Com o
+    lançador, todos dividem a mesma tela, e cada um só desenha o que publica.
     """
 
     def __init__(self, servico: str, ouve: Mapping[str, Tratador]):
