@@ -210,8 +210,7 @@ class Supervisor:
         sem_erros = self.relatorio.mostrar_veredito()
         if apoio.ha_pendentes(self.pasta):
             dizer(f"Para terminar: {apoio.como_terminar(self.pasta)}")
-        if any(
-            servico.opcao_de_falha and not servico.ja_caiu_por_falha for servico in self.servicos
-        ):
-            dizer("--falha: ninguém caiu")
+        for servico in self.servicos:
+            if servico.opcao_de_falha and not servico.ja_caiu_por_falha:  # só um recebe a opção
+                dizer("--falha: ninguém caiu")
         return 0 if sem_erros and not self.interrompido else 1

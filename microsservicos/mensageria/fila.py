@@ -36,7 +36,7 @@ class Fila:
     @erro_do_pika_vira_sem_conexao()
     def __init__(self, conexao: Connection, nome_da_loja: str, servico: Servico, id_do_banco: int):
         self.exchange = nome_da_loja
-        self.servico = servico.nome
+        self.servico = servico
         self.nome = f"{nome_da_loja}.{servico.nome}"
         self.diagrama = Diagrama(servico.nome, servico.ouve)
         self.entregues: deque[Evento] = deque()
@@ -99,16 +99,17 @@ class Fila:
     ) -> None:
         """Guarda a mensagem para `receber` ou, se o serviço não a entende, a rejeita."""
         assert entrega.delivery_tag  # toda entrega tem um número
+        quem = self.servico.nome
         tipo = str(propriedades.type or entrega.routing_key)
         try:
-            if tipo not in EVENTOS or self.servico not in EVENTOS[tipo].ouvintes:
-                raise ValueError(f"{self.servico} não ouve {tipo}")
+            if tipo not in EVENTOS or quem not in EVENTOS[tipo].ouvintes:
+                raise ValueError(f"{quem} não ouve {tipo}")
             texto = corpo.decode("utf-8-sig")
             pedido = json.loads(texto)
             conferir_corpo(pedido)
         except Exception as erro:  # qualquer programa pode ter escrito qualquer coisa ali
             canal.basic_reject(entrega.delivery_tag, requeue=False)
-            aviso = f"{self.servico}: não entendi uma mensagem, que foi para {self.nome}.mortas:"
+            aviso = f"{quem}: não entendi uma mensagem, que foi para {self.nome}.mortas:"
             dizer(f"{aviso}\n  {abreviar(legivel(str(erro)), 77)}")
             return
         evento = Evento(f"{pedido['id']}:{tipo}", texto, delivery_tag=entrega.delivery_tag)

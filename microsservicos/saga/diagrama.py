@@ -24,14 +24,14 @@ def passos_de(evento: Evento) -> list[Passo]:
 
 
 class Diagrama:
-    """A parte do desenho que cabe a um serviço. servico: o nome dele. ouve: o OUVE dele.
+    """A parte do desenho que cabe a um serviço. nome e ouve: como em `Servico`.
 
     Num terminal só dele, um serviço desenha o que recebe, o que faz e o que publica. Com o
     lançador, todos dividem a mesma tela, e cada um só desenha o que publica.
     """
 
-    def __init__(self, servico: str, ouve: Mapping[str, Tratador]):
-        self.servico = servico
+    def __init__(self, nome: str, ouve: Mapping[str, Tratador]):
+        self.nome = nome
         self.ouve = ouve
         self.ultimo_pedido = ""
         self.recebidos: list[Evento] = []  # o lote cujo trabalho ainda falta desenhar
@@ -43,7 +43,7 @@ class Diagrama:
         self.recebidos = eventos
         self._nomear_raias(eventos[0])
         for passo in _passos_do_lote(eventos):
-            if passo.para == self.servico:
+            if passo.para == self.nome:
                 dizer(RAIAS.linha(passo))
 
     def desenhar_trabalho(self, respostas: list[Evento]) -> None:
@@ -54,7 +54,7 @@ class Diagrama:
         if len(self.recebidos) <= POUCOS:
             for evento, resposta in zip(self.recebidos, respostas):
                 texto = _o_que_fez(self.ouve[evento.tipo], resposta)
-                dizer(RAIAS.linha(Passo(evento.id_do_pedido, self.servico, "trabalho", texto)))
+                dizer(RAIAS.linha(Passo(evento.id_do_pedido, self.nome, "trabalho", texto)))
         self.recebidos = []
 
     def desenhar_saida(self, eventos: list[Evento]) -> None:
@@ -67,7 +67,7 @@ class Diagrama:
     def desenhar_queda(self, evento: Evento, quando: str) -> None:
         """Desenha um `×` na raia do serviço, que caiu enquanto tratava este evento."""
         self._nomear_raias(evento)
-        dizer(RAIAS.linha(passo_de_queda(evento.id_do_pedido, self.servico, quando)), "vermelho")
+        dizer(RAIAS.linha(passo_de_queda(evento.id_do_pedido, self.nome, quando)), "vermelho")
 
     def _nomear_raias(self, evento: Evento) -> None:
         """Com todos na mesma tela, os nomes vêm quando uma saga começa. Senão, a cada pedido."""

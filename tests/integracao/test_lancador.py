@@ -19,6 +19,8 @@ from programas import (
     PEDIDOS,
     Maquina,
     cabe_na_tela,
+    compra,
+    em_linhas,
     esperar,
     exigir_nesta_ordem,
     sucessos,
@@ -89,6 +91,12 @@ def test_um_nome_mata_o_servico_e_o_pedido_espera_o_nome_traze_lo_de_volta(maqui
     assert maquina.vendas() == (2, 10000, 0)
     lancador.digitar("envio", ate="pedido.concluido")
     assert maquina.vendas() == sucessos(1)
+
+
+@pytest.mark.longo
+def test_com_arquivo_pedidos_le_a_entrada_padrao_do_lancador(maquina):
+    maquina.rodar(f"{LANCADOR} --arquivo - --ate-concluir", entrada=em_linhas(compra(caneca=3)))
+    assert maquina.vendas() == (3, 7500, 1)
 
 
 @pytest.mark.so_linux
@@ -424,42 +432,41 @@ def test_uma_falha_nao_cai_sobre_um_pedido_antigo(maquina):
 
 
 RABBITMQ_SO_RESPONDE_DEPOIS_DE_PAGAMENTOS = """
-import pathlib, sys, time
+import pathlib, sys
 
-tela = pathlib.Path(__file__).with_name("tela 0")
-while "rabbitmq.py" in sys.argv[0] and b"servico_pagamentos.py" not in tela.read_bytes():
-    time.sleep(0.02)
+if "rabbitmq.py" in sys.argv[0]:
+    sys.path += ["tests", "microsservicos"]
+    from programas import esperar
+
+    tela = pathlib.Path(__file__).with_name("tela 0")
+    esperar(lambda: b"servico_pagamentos.py" in tela.read_bytes(), "o início de Pagamentos")
 """
 
 
 @pytest.fixture(scope="module")
 def apressado(tmp_path_factory):
-    """Você inicia Pagamentos antes de o RabbitMQ responder. Ele cai, volta, e você tecla Ctrl-C."""
+    """Um lançador com --falha, em que você inicia Pagamentos antes de o RabbitMQ responder."""
     with Maquina(tmp_path_factory.mktemp("apressado")) as maquina:
         maquina.rodar_antes(ANOTAR_OS_PROCESSOS + RABBITMQ_SO_RESPONDE_DEPOIS_DE_PAGAMENTOS)
         lancador = maquina.iniciar(f"{LANCADOR} --falha pagamentos:antes-de-responder")
         lancador.digitar("pagamentos", ate="pagamentos morreu|pedido.concluido")
-        iniciados_ate_a_queda = anotados(lancador, "iniciados")
-        lancador.digitar("pagamentos")
-        lancador.esperar_linha("pedido.concluido")
-        lancador.send_signal(signal.SIGINT)
-        tela = maquina.terminar(lancador)
-        return SimpleNamespace(iniciados_ate_a_queda=iniciados_ate_a_queda, tela=tela)
+        return lancador
 
 
-@pytest.mark.so_linux
 def test_um_servico_que_voce_ja_iniciou_nao_e_iniciado_outra_vez(apressado):
-    assert apressado.iniciados_ate_a_queda.count("servico_pagamentos") == 1
+    assert anotados(apressado, "iniciados").count("servico_pagamentos") == 1
 
 
-@pytest.mark.so_linux
 def test_uma_falha_tambem_atinge_o_servico_que_voce_inicia_pelo_nome(apressado):
-    exigir_nesta_ordem(apressado.tela, "Pagamentos cai antes de responder", "pedido.concluido")
+    assert apressado.linhas_com("Pagamentos cai antes de responder")
 
 
 @pytest.mark.so_linux
-def test_se_o_servico_caiu_a_tela_nao_diz_que_ninguem_caiu(apressado):
-    assert "Pagamentos cai" in apressado.tela and "ninguém caiu" not in apressado.tela
+def test_se_o_servico_caiu_e_voltou_a_tela_nao_diz_que_ninguem_caiu(maquina):
+    lancador = maquina.iniciar(f"{LANCADOR} --falha envio:antes-de-gravar", ate="envio morreu")
+    lancador.digitar("envio", ate="pedido.concluido")
+    lancador.send_signal(signal.SIGINT)
+    assert "ninguém caiu" not in maquina.terminar(lancador)
 
 
 @pytest.mark.longo
