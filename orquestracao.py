@@ -20,8 +20,8 @@ from comum.terminal import configurar_terminal, dizer
 from lancador import apoio
 from lancador.programa import Programa, gravar_pedido
 from lancador.supervisor import Supervisor
-from saga.ambiente import pasta_da_saga
 from saga.coreografia import SERVICOS  # ["pedidos", "estoque", "pagamentos", "envio"]
+from saga.pasta_da_loja import pasta_da_saga
 
 
 def main() -> int:

@@ -14,15 +14,14 @@ from comum.banco import Banco
 from comum.opcoes import MOMENTOS, LinhaDeComando, ler_pedidos
 from comum.pedido import PedidoNovo
 from comum.terminal import POUCOS, configurar_terminal, dizer
-from saga.ambiente import (
-    DO_LANCADOR,
+from saga.com_o_lancador import DO_LANCADOR, ouvir_entrada
+from saga.falhas import Interferencia
+from saga.pasta_da_loja import (
     abrir_o_banco,
     conferir_o_banco_de_pedidos,
     nome_gravado,
-    ouvir_entrada,
     pasta_da_saga,
 )
-from saga.falhas import Interferencia
 from saga.sala import sufixo_dos_ids
 from saga.servico import Servico, Tratador
 

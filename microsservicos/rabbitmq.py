@@ -19,7 +19,7 @@ from mensageria.conexao import (
     conectar,
     ler_enderecos,
 )
-from saga.ambiente import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ, ouvir_entrada
+from saga.com_o_lancador import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ, ouvir_entrada
 
 # Não tomamos a porta de um RabbitMQ que já estava ligado, porque ele pode estar só reiniciando.
 SE_ELE_PARAR = "rabbitmq: se esse RabbitMQ parar, inicie rabbitmq.py de novo para ligar outro"

@@ -17,7 +17,7 @@ from typing import Any
 
 from comum.pasta import RAIZ
 from comum.terminal import LARGURA
-from saga.ambiente import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ
+from saga.com_o_lancador import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ
 
 MONOLITO = "monolito/app.py"
 LANCADOR = "orquestracao.py"

@@ -14,14 +14,14 @@ from comum.pasta import Pasta
 from comum.terminal import dizer, sair_com_erro
 from comum.veredito import julgar
 from saga import sala
-from saga.ambiente import (
+from saga.coreografia import SERVICOS
+from saga.pasta_da_loja import (
     ARQUIVO_DO_NOME,
     TABELA_DO_NOME,
     conferir_o_banco_de_pedidos,
     nome_da_loja,
     nome_gravado,
 )
-from saga.coreografia import SERVICOS
 from saga.servico import RESPOSTAS
 
 ESQUEMAS = {nome: import_module(f"servico_{nome}").TABELAS + RESPOSTAS for nome in SERVICOS}

@@ -16,7 +16,7 @@ from comum.pedido import CENARIOS
 from comum.terminal import dizer, ler_linhas, tem_teclado
 from lancador import apoio
 from lancador.programa import Programa, gravar_pedido
-from saga.ambiente import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ
+from saga.com_o_lancador import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ
 
 DICA = 'Digite "ajuda" para ver como matar um serviço ou comprar. Ctrl-C encerra tudo.'
 AJUDA = """Digite um nome para matar o programa e de novo para iniciar:

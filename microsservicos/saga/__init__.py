@@ -4,6 +4,12 @@ coreografia.py      a tabela dos eventos: quem publica e quem ouve cada um
 servico.py          o que todo serviço faz: receber, gravar, publicar, ack
 caixa_de_saida.py   como uma saga começa: Pedidos grava o pedido e depois publica o evento
 falhas.py           só com --falha ou --passo: quem cai, e quando
-validacao.py, ambiente.py, diagrama.py   conferem, abrem a pasta e desenham; você pode pular
-sala.py             só serve a uma loja em vários computadores; você também pode pular
+
+Você pode pular os outros:
+
+validacao.py        confere os eventos e as respostas
+pasta_da_loja.py    a pasta de dados, o nome da loja e os bancos
+com_o_lancador.py   o que orquestracao.py combina com os programas que ele inicia
+sala.py             só serve a uma loja em vários computadores
+diagrama.py         o desenho da saga
 """

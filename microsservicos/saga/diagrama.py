@@ -5,7 +5,7 @@ from functools import partial
 
 from comum.raias import Passo, Raias, Tipo, passo_de_queda
 from comum.terminal import POUCOS, dizer
-from saga.ambiente import DO_LANCADOR
+from saga.com_o_lancador import DO_LANCADOR
 from saga.coreografia import EVENTOS, SERVICOS, Evento
 from saga.servico import Tratador
 

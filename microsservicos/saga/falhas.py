@@ -11,7 +11,7 @@ Leia lado a lado com monolito/duas_fases/rede.py.
 from typing import NamedTuple
 
 from comum.terminal import abreviar, dizer, morrer
-from saga.ambiente import ENTER
+from saga.com_o_lancador import ENTER
 from saga.coreografia import Evento
 from saga.diagrama import Diagrama
 from saga.servico import FilaDeEventos, Servico

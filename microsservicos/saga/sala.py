@@ -18,7 +18,8 @@ COMO_RECOMECAR = "Para recomeçar do zero numa sala, ponha um nome novo em LOJA 
 def numa_sala(pasta: Pasta, esperar: bool = True) -> bool:
     """Diz se LOJA está definida ou deu o nome a esta pasta, que não precisa existir.
 
-    Quem grava `de_sala` é `nome_da_loja`, em ambiente.py. esperar: como em `Pasta.ler_valor`.
+    Quem grava `de_sala` é `nome_da_loja`, em pasta_da_loja.py.
+    esperar: como em `Pasta.ler_valor`.
     """
     return bool(nome_escolhido() or pasta.ler_valor("loja.db", "SELECT de_sala FROM loja", esperar))
 

@@ -1,4 +1,4 @@
-"""O que um programa da saga encontra ao começar: a pasta, o nome da loja e quem o iniciou.
+"""A pasta de dados da saga, com o nome da loja e os bancos dos serviços. Você pode pular.
 
 O nome da loja, como loja-3f9c1a, vai no exchange e nas filas. Ele nasce com a pasta e é apagado
 junto com os bancos, para que os bancos novos não recebam os eventos antigos.
@@ -6,24 +6,18 @@ junto com os bancos, para que os bancos novos não recebam os eventos antigos.
 
 import os
 import sys
-import threading
 from collections.abc import Mapping
 from contextlib import closing
 from pathlib import Path
 
 from comum.banco import Banco
 from comum.pasta import Pasta
-from comum.terminal import ler_linhas, sair_com_erro, variavel
+from comum.terminal import sair_com_erro
 from saga import sala
 from saga.coreografia import SERVICOS
 from saga.servico import RESPOSTAS, Tratador
 from saga.validacao import conferir_servico
 
-DO_LANCADOR = bool(variavel("DO_LANCADOR"))  # se foi orquestracao.py que iniciou este programa
-ENTER = threading.Event()  # depois de `ouvir_entrada`, é marcado a cada Enter
-# rabbitmq.py escreve uma destas frases quando o RabbitMQ responde, e o lançador espera por elas.
-LIGOU_UM_RABBITMQ = "rabbitmq: pronto"
-ACHOU_UM_RABBITMQ = "rabbitmq: usando o que responde"
 # É um banco, porque vários serviços podem criá-lo ao mesmo tempo. `rm *.db*` o apaga com os outros.
 ARQUIVO_DO_NOME = "loja.db"
 TABELA_DO_NOME = """
@@ -84,12 +78,3 @@ def abrir_o_banco(nome: str, tabelas: str, ouve: Mapping[str, Tratador], pasta: 
     except ValueError as erro:
         sair_com_erro(f"{Path(sys.argv[0]).name}, que inicia o serviço {nome!r}: {erro}")
     return pasta.abrir(f"{nome}.db", tabelas + RESPOSTAS)
-
-
-def ouvir_entrada(passo: bool = False) -> None:
-    """Daqui em diante, cada Enter marca ENTER. Se a entrada acaba, o programa acaba.
-
-    Só lê a entrada com --passo ou sob o lançador. Ali, ela é um pipe, que acaba quando ele morre.
-    """
-    if passo or DO_LANCADOR:
-        ler_linhas(ao_ler=lambda linha: ENTER.set(), ao_acabar=lambda: os._exit(0))
