@@ -15,6 +15,8 @@ from comum.opcoes import MOMENTOS, LinhaDeComando, ler_pedidos
 from comum.pedido import PedidoNovo
 from comum.terminal import POUCOS, configurar_terminal, dizer
 from saga.com_o_lancador import DO_LANCADOR, ouvir_entrada
+from saga.diagrama import Diagrama
+from saga.diario import Diario
 from saga.falhas import Interferencia
 from saga.pasta_da_loja import (
     abrir_o_banco,
@@ -53,7 +55,8 @@ def publicar_e_ouvir(servico: Servico, opcoes: Namespace) -> NoReturn:
     comando = pasta.comando(f"microsservicos/servico_{servico.nome}.py")
     como_voltar = "" if DO_LANCADOR else f"Para voltar: {comando}"  # o lançador diz o que digitar
     interferencia = Interferencia(opcoes.passo, opcoes.falha, como_voltar)
-    servir(servico, nome_gravado(pasta), interferencia)
+    tela = Diagrama(servico.nome) if DO_LANCADOR else Diario(servico.ouve)
+    servir(servico, nome_gravado(pasta), tela, interferencia)
 
 
 # --- a tela e as opções ---

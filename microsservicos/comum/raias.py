@@ -17,7 +17,7 @@ Tipo = Literal[
     "aviso",  # confirmar ou abortar
     "feito",
     "silencio",
-    # na saga; o terminal só desenha os eventos e o trabalho, e a simulação conta também o resto
+    # na saga; o lançador só desenha os eventos, e a simulação conta também o resto
     "evento",
     "evento-de-volta",  # vem depois de uma recusa
     "recebe",

@@ -9,9 +9,12 @@ from mensageria.fila import Fila
 from mensageria.registro import identificar
 from saga.falhas import FilaComFalhas, Interferencia
 from saga.servico import Servico
+from saga.tela import Tela
 
 
-def servir(servico: Servico, nome_da_loja: str, interferencia: Interferencia) -> NoReturn:
+def servir(
+    servico: Servico, nome_da_loja: str, tela: Tela, interferencia: Interferencia
+) -> NoReturn:
     """A cada conexão, recupera e dá uma volta depois da outra, até o programa morrer."""
     enderecos = ler_enderecos()
     id_do_banco = identificar(servico.banco)
@@ -23,12 +26,12 @@ def servir(servico: Servico, nome_da_loja: str, interferencia: Interferencia) ->
             with conexao:
                 espera.vigiar(conexao)
                 fila: Fila | FilaComFalhas
-                fila = Fila(conexao, nome_da_loja, servico, id_do_banco)
+                fila = Fila(conexao, nome_da_loja, servico.nome, id_do_banco, tela)
                 if not omitir_ouvindo:
                     dizer(f"{servico.nome}: ouvindo a fila {fila.nome}, em {onde}")
                 espera.terminar()
                 if interferencia.passo or interferencia.momento_da_falha:
-                    fila = FilaComFalhas(fila, fila.diagrama, servico, interferencia)
+                    fila = FilaComFalhas(fila, tela, servico, interferencia)
                 servico.recuperar()
                 while True:
                     servico.dar_uma_volta(fila)  # o de Pedidos está em saga/caixa_de_saida.py

@@ -19,8 +19,7 @@ from mensageria.recibos import Recibos
 from mensageria.registro import registrar_o_banco
 from mensageria.topologia import declarar
 from saga.coreografia import EVENTOS, Evento
-from saga.diagrama import Diagrama
-from saga.servico import Servico
+from saga.tela import Tela
 from saga.validacao import conferir_corpo
 
 LOTE = 500  # quantos eventos, no máximo, um serviço trata de uma vez
@@ -34,26 +33,33 @@ class Fila:
     """
 
     @erro_do_pika_vira_sem_conexao()
-    def __init__(self, conexao: Connection, nome_da_loja: str, servico: Servico, id_do_banco: int):
+    def __init__(
+        self,
+        conexao: Connection,
+        nome_da_loja: str,
+        nome_do_servico: str,
+        id_do_banco: int,
+        tela: Tela,
+    ):
         self.exchange = nome_da_loja
-        self.servico = servico
-        self.nome = f"{nome_da_loja}.{servico.nome}"
-        self.diagrama = Diagrama(servico.nome, servico.ouve)
+        self.nome_do_servico = nome_do_servico
+        self.nome = f"{nome_da_loja}.{nome_do_servico}"
+        self.tela = tela
         self.entregues: deque[Evento] = deque()
         self.chegou_algum = threading.Event()
         self.hora_de_conferir = 0.0  # quando `esperar` pode conferir a conexão outra vez
         self.canal = conexao.channel()
         declarar(self.canal, nome_da_loja)
-        registrar_o_banco(self.canal, nome_da_loja, servico.nome, id_do_banco)
+        registrar_o_banco(self.canal, nome_da_loja, nome_do_servico, id_do_banco)
         self.recibos = Recibos(self.canal)
         self.canal.basic_qos(prefetch_count=2 * LOTE)  # depois de dois lotes, espera um ack
-        self.canal.basic_consume(self.nome, self._ao_chegar, consumer_tag=servico.nome)
+        self.canal.basic_consume(self.nome, self._ao_chegar, consumer_tag=nome_do_servico)
 
     @erro_do_pika_vira_sem_conexao()
     def publicar(self, eventos: list[Evento]) -> None:
-        """Desenha e publica todos os eventos. Só depois espera o RabbitMQ guardar cada um."""
-        self.diagrama.desenhar_trabalho(eventos)  # um serviço só publica depois do COMMIT
-        self.diagrama.desenhar_saida(eventos)  # antes, para a seta aparecer antes do que ela causa
+        """Mostra e publica todos os eventos. Só depois espera o RabbitMQ guardar cada um."""
+        self.tela.mostrar_trabalho(eventos)  # um serviço só publica depois do COMMIT
+        self.tela.mostrar_saida(eventos)  # antes, para um evento aparecer antes do que ele causa
         for evento in eventos:
             rota = EVENTOS[evento.tipo]
             propriedades = BasicProperties(
@@ -85,7 +91,7 @@ class Fila:
     def receber(self) -> list[Evento]:
         """Devolve os eventos que já chegaram, até um LOTE. O RabbitMQ os guarda até o ack."""
         eventos = [self.entregues.popleft() for _ in range(min(LOTE, len(self.entregues)))]
-        self.diagrama.desenhar_chegada(eventos)
+        self.tela.mostrar_chegada(eventos)
         return eventos
 
     @erro_do_pika_vira_sem_conexao()
@@ -93,13 +99,14 @@ class Fila:
         """Deixa a fila esquecer estes eventos."""
         for evento in eventos:
             self.canal.basic_ack(evento.delivery_tag)
+        self.tela.mostrar_ack(eventos)
 
     def _ao_chegar(
         self, canal: Channel, entrega: Basic.Deliver, propriedades: BasicProperties, corpo: bytes
     ) -> None:
         """Guarda a mensagem para `receber` ou, se o serviço não a entende, a rejeita."""
         assert entrega.delivery_tag  # toda entrega tem um número
-        quem = self.servico.nome
+        quem = self.nome_do_servico
         tipo = str(propriedades.type or entrega.routing_key)
         try:
             if tipo not in EVENTOS or quem not in EVENTOS[tipo].ouvintes:
@@ -113,6 +120,7 @@ class Fila:
             dizer(f"{aviso}\n  {abreviar(legivel(str(erro)), 77)}")
             return
         evento = Evento(f"{pedido['id']}:{tipo}", texto, delivery_tag=entrega.delivery_tag)
+        evento.reentregue = entrega.redelivered
         evento.pedido = pedido  # para não ler o JSON outra vez
         self.entregues.append(evento)
         self.chegou_algum.set()

@@ -11,5 +11,7 @@ validacao.py        confere os eventos e as respostas
 pasta_da_loja.py    a pasta de dados, o nome da loja e os bancos
 com_o_lancador.py   o que orquestracao.py combina com os programas que ele inicia
 sala.py             só serve a uma loja em vários computadores
-diagrama.py         o desenho da saga
+tela.py             quando um serviço pode mostrar o que está fazendo
+diario.py           a tela de um serviço no seu próprio terminal, com os quatro passos
+diagrama.py         a tela do lançador, com uma raia para cada serviço
 """

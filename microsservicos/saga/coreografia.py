@@ -50,6 +50,7 @@ class Evento:
     corpo: str  # o pedido inteiro, em JSON
     causa_repetida: str = ""  # numa resposta que já estava anotada, o id do evento que veio de novo
     delivery_tag: int = 0  # o número da entrega nesta conexão com o RabbitMQ; serve para o ack
+    reentregue: bool = False  # se o RabbitMQ já fez esta entrega, e o ack não veio (redelivered)
 
     @property
     def tipo(self) -> str:

@@ -1,13 +1,9 @@
-"""O desenho da saga. Este arquivo só desenha, e você pode pular."""
-
-from collections.abc import Mapping
-from functools import partial
+"""O desenho da saga, na tela do lançador. Este arquivo só desenha, e você pode pular."""
 
 from comum.raias import Passo, Raias, Tipo, passo_de_queda
 from comum.terminal import POUCOS, dizer
-from saga.com_o_lancador import DO_LANCADOR
 from saga.coreografia import EVENTOS, SERVICOS, Evento
-from saga.servico import Tratador
+from saga.tela import Tela
 
 RAIAS = Raias(SERVICOS)
 
@@ -23,59 +19,29 @@ def passos_de(evento: Evento) -> list[Passo]:
     return [Passo(id, publicador, tipo, texto, ouvinte) for ouvinte in ouvintes]
 
 
-class Diagrama:
-    """A parte do desenho que cabe a um serviço. nome e ouve: como em `Servico`.
+class Diagrama(Tela):
+    """Todos dividem a mesma tela, então cada serviço só desenha o que publica. nome: o dele."""
 
-    Num terminal só dele, um serviço desenha o que recebe, o que faz e o que publica. Com o
-    lançador, todos dividem a mesma tela, e cada um só desenha o que publica.
-    """
-
-    def __init__(self, nome: str, ouve: Mapping[str, Tratador]):
+    def __init__(self, nome: str):
         self.nome = nome
-        self.ouve = ouve
-        self.ultimo_pedido = ""
-        self.recebidos: list[Evento] = []  # o lote cujo trabalho ainda falta desenhar
 
-    def desenhar_chegada(self, eventos: list[Evento]) -> None:
-        """Desenha as setas que trazem este lote ao serviço, sem as que vão a outros ouvintes."""
-        if DO_LANCADOR or not eventos:
-            return
-        self.recebidos = eventos
-        self._nomear_raias(eventos[0])
-        for passo in _passos_do_lote(eventos):
-            if passo.para == self.nome:
-                dizer(RAIAS.linha(passo))
-
-    def desenhar_trabalho(self, respostas: list[Evento]) -> None:
-        """Depois do COMMIT, desenha um ponto para cada evento recebido, se eles são poucos.
-
-        respostas: uma para cada evento, na mesma ordem. Uma segunda chamada não repete os pontos.
-        """
-        if len(self.recebidos) <= POUCOS:
-            for evento, resposta in zip(self.recebidos, respostas):
-                texto = _o_que_fez(self.ouve[evento.tipo], resposta)
-                dizer(RAIAS.linha(Passo(evento.id_do_pedido, self.nome, "trabalho", texto)))
-        self.recebidos = []
-
-    def desenhar_saida(self, eventos: list[Evento]) -> None:
+    def mostrar_saida(self, eventos: list[Evento]) -> None:
         """Desenha os eventos que o serviço vai publicar."""
         if eventos:
-            self._nomear_raias(eventos[0])
+            _nomear_raias(eventos[0])
         for passo in _passos_do_lote(eventos):
             dizer(RAIAS.linha(passo))
 
-    def desenhar_queda(self, evento: Evento, quando: str) -> None:
+    def mostrar_queda(self, evento: Evento, quando: str) -> None:
         """Desenha um `×` na raia do serviço, que caiu enquanto tratava este evento."""
-        self._nomear_raias(evento)
+        _nomear_raias(evento)
         dizer(RAIAS.linha(passo_de_queda(evento.id_do_pedido, self.nome, quando)), "vermelho")
 
-    def _nomear_raias(self, evento: Evento) -> None:
-        """Com todos na mesma tela, os nomes vêm quando uma saga começa. Senão, a cada pedido."""
-        outro_pedido = evento.id_do_pedido != self.ultimo_pedido
-        nomear = evento.tipo == "pedido.criado" if DO_LANCADOR else outro_pedido
-        if nomear:
-            dizer(RAIAS.cabecalho(), "forte")
-        self.ultimo_pedido = evento.id_do_pedido
+
+def _nomear_raias(evento: Evento) -> None:
+    """Escreve os nomes das raias, se este é o evento com que uma saga começa."""
+    if evento.tipo == "pedido.criado":
+        dizer(RAIAS.cabecalho(), "forte")
 
 
 def _passos_do_lote(eventos: list[Evento]) -> list[Passo]:
@@ -91,12 +57,3 @@ def _passos_do_lote(eventos: list[Evento]) -> list[Passo]:
         for passo in passos_de(iguais[0]):
             passos.append(passo._replace(pedido=f"{len(iguais)} ×", texto=texto))
     return passos
-
-
-def _o_que_fez(tratador: Tratador, resposta: Evento) -> str:
-    """Diz de onde veio a resposta: de uma função, como "cobrar()", ou do que já estava anotado."""
-    if resposta.causa_repetida:
-        return "já feito: só publica"
-    funcao = tratador.func if isinstance(tratador, partial) else tratador
-    nome = getattr(funcao, "__name__", type(funcao).__name__)  # um objeto com __call__ não tem nome
-    return f"{nome}() recusa" if resposta.tipo.endswith(".recusado") else f"{nome}()"

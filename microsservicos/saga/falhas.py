@@ -13,8 +13,8 @@ from typing import NamedTuple
 from comum.terminal import abreviar, dizer, morrer
 from saga.com_o_lancador import ENTER
 from saga.coreografia import Evento
-from saga.diagrama import Diagrama
 from saga.servico import FilaDeEventos, Servico
+from saga.tela import Tela
 
 
 class Interferencia(NamedTuple):
@@ -26,13 +26,11 @@ class Interferencia(NamedTuple):
 
 
 class FilaComFalhas:
-    """Envolve a fila de verdade. diagrama: o mesmo em que ela desenha os eventos."""
+    """Envolve a fila de verdade. tela: a mesma em que ela mostra os eventos."""
 
-    def __init__(
-        self, fila: FilaDeEventos, diagrama: Diagrama, servico: Servico, opcoes: Interferencia
-    ):
+    def __init__(self, fila: FilaDeEventos, tela: Tela, servico: Servico, opcoes: Interferencia):
         self.fila = fila
-        self.diagrama = diagrama
+        self.tela = tela
         self.servico = servico
         self.passo, self.momento_da_falha, self.como_voltar = opcoes
         self.alvo: Evento | None = None  # o evento com que --falha pega o serviço
@@ -52,7 +50,7 @@ class FilaComFalhas:
 
     def publicar(self, eventos: list[Evento]) -> None:
         """Quem morre aqui já gravou, e ninguém sabe. Com --passo, sai um evento a cada Enter."""
-        self.diagrama.desenhar_trabalho(eventos)  # antes da queda e da espera pelo Enter
+        self.tela.mostrar_trabalho(eventos)  # antes da queda e da espera pelo Enter
         self._talvez_morrer("antes-de-responder")
         if not self.passo:
             self.fila.publicar(eventos)
@@ -69,7 +67,7 @@ class FilaComFalhas:
     def _talvez_morrer(self, quando: str) -> None:
         if not self.alvo or self.momento_da_falha != quando:
             return
-        self.diagrama.desenhar_queda(self.alvo, quando)
+        self.tela.mostrar_queda(self.alvo, quando)
         if self.como_voltar:
             dizer(self.como_voltar)
         morrer()

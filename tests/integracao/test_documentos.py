@@ -156,6 +156,8 @@ class Leitor:
             self.desta_vez = self.maquina.programas[anteriores:] + self.rodando
             for esperado in saida.splitlines():
                 self.procurar(esperado)
+            if PEDIDOS in comandos:  # o leitor só segue quando vê o fim do pedido, em outra tela
+                self.maquina.esperar_fim()
         self.encerrar_a_saga()
 
 
@@ -178,6 +180,7 @@ def com_ensaio(texto):
 @pytest.mark.parametrize("documento", COM_COMANDOS)
 def test_os_comandos_rodam_e_mostram_o_que_o_documento_diz(isolada, documento):
     isolada.copiar_projeto()
+    isolada.dados = isolada.projeto / "dados"  # os comandos dos documentos não têm --dados
     isolada.iniciar("microsservicos/rabbitmq.py", ate="pronto")  # como o que o Debian deixa ligado
     texto, _, _ = (RAIZ / documento).read_text("utf-8").partition(NUMA_SALA)
     if documento == "monolito/README.md":

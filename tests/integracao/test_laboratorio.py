@@ -152,5 +152,5 @@ def test_na_segunda_semana_com_pedidos_em_outro_computador_bruno_e_recusado(sala
     segunda.ligar_tudo()
     segunda.teclar_ctrl_c("pedidos")
     segunda.digitar("pedidos", f"python {PEDIDOS} --cenario pagamento-recusado")
-    segunda.telas["pedidos"].esperar_linha("^p-2.*● pedido")
+    segunda.telas["pedidos"].esperar_linha("^p-2.*3 publica")
     assert segunda.telas["pedidos"].linhas_com("^p-2.*pedido.cancelado: saldo insuficiente")

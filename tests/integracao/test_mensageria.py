@@ -15,7 +15,7 @@ from mensageria.recibos import Recibos
 from pedidos import criar
 from programas import compra, esperar
 from saga.coreografia import novo_evento
-from saga.servico import Servico
+from saga.tela import Tela
 
 NINGUEM = "amqp://127.0.0.1:1/"
 
@@ -30,9 +30,9 @@ def fila_de(rabbitmq):
     nome = f"teste-{os.urandom(3).hex()}"
 
     def abrir(nome_do_servico):
-        servico = Servico(nome_do_servico, ouve={}, banco=Mock())
         conexao, _ = conectar(ler_enderecos())
-        return Fila(conexoes.enter_context(conexao), nome, servico, id_do_banco=1)
+        conexoes.enter_context(conexao)
+        return Fila(conexao, nome, nome_do_servico, id_do_banco=1, tela=Tela())
 
     with ExitStack() as conexoes:
         yield abrir

@@ -258,4 +258,4 @@ def test_o_comando_impresso_serve_num_terminal_sem_loja(maquina, loja, rabbitmq)
     comando = maquina.terminar(estoque, MORTO).partition("Para voltar: ")[2]
     assert f"dados/lojas/{loja}" in comando
     maquina.ambiente["LOJA"] = ""
-    maquina.executar("sh", "-c", f"exec {comando}").esperar_linha(r"estoque.reservado\*")
+    maquina.executar("sh", "-c", f"exec {comando}").esperar_linha("que já estava gravado")

@@ -58,7 +58,7 @@ def test_um_evento_repetido_tem_duas_respostas_e_um_efeito(maquina, canal):
     nome = nome_da_loja(estoque)
     for _ in range(2):
         canal.basic_publish(nome, "pedido.criado", CORPO)
-    estoque.esperar_linha(r"estoque.reservado\*")
+    estoque.esperar_linha("3 publica", vezes=2)
     esperar_mensagens(canal, f"{nome}.pagamentos", 2)
     assert maquina.sql("microsservicos/estoque", "SELECT * FROM reservas") == [("p-1", "livro", 2)]
 
@@ -74,16 +74,32 @@ def test_uma_morta_que_alguem_devolve_a_fila_e_reconhecida_pelo_type(maquina, ca
 def test_no_seu_terminal_um_servico_so_cai_num_evento_a_que_nao_respondeu(maquina):
     maquina.iniciar(PEDIDOS)
     maquina.rodar(f"{ESTOQUE} --falha antes-de-responder", MORTO)
-    estoque = maquina.iniciar(f"{ESTOQUE} --falha antes-de-gravar", ate=r"estoque.reservado\*")
+    estoque = maquina.iniciar(f"{ESTOQUE} --falha antes-de-gravar", ate="4 ack")
     maquina.rodar(GRAVAR)
-    assert re.search("^p-2 .*Estoque cai", maquina.terminar(estoque, MORTO), re.M)
+    assert re.search("^p-2 +cai", maquina.terminar(estoque, MORTO), re.M)
 
 
-def test_no_seu_terminal_um_servico_desenha_o_que_recebe_faz_e_publica(maquina, canal):
-    envio = maquina.iniciar_servico("envio", "--falha depois-de-responder")
+def test_no_seu_terminal_o_trabalho_gravado_aparece_antes_da_queda(maquina, canal):
+    envio = maquina.iniciar_servico("envio", "--falha antes-de-responder")
     canal.basic_publish(nome_da_loja(envio), "pagamento.aprovado", CORPO)
     tela = maquina.terminar(envio, MORTO)
-    exigir_nesta_ordem(tela, "pagamento.aprovado", "despachar() ●", "envio.despachado", "Envio cai")
+    exigir_nesta_ordem(tela, "1 recebe", "2 grava    ●  despachar()", "×  antes de publicar")
+
+
+def test_um_evento_que_ficou_sem_ack_volta_como_reentregue(maquina, canal):
+    envio = maquina.iniciar_servico("envio", "--falha antes-de-gravar")
+    canal.basic_publish(nome_da_loja(envio), "pagamento.aprovado", CORPO)
+    maquina.terminar(envio, MORTO)
+    (chegada,) = maquina.iniciar(ENVIO, ate="1 recebe").linhas_com("1 recebe")
+    assert chegada.endswith("pagamento.aprovado, reentregue: faltou o ack")
+
+
+def test_um_evento_publicado_duas_vezes_nao_e_reentregue(maquina, canal):
+    envio = maquina.iniciar_servico("envio")
+    for vez in 1, 2:
+        canal.basic_publish(nome_da_loja(envio), "pagamento.aprovado", CORPO)
+        envio.esperar_linha("4 ack", vezes=vez)
+    assert len(envio.linhas_com("1 recebe .*, de Pagamentos$")) == 2
 
 
 def test_o_que_o_servico_nao_entende_vai_para_as_mortas_e_ele_segue(maquina, canal):
@@ -106,10 +122,10 @@ def test_um_caractere_de_controle_de_uma_mensagem_nao_chega_a_tela(maquina, cana
     assert "\033" not in estoque.tela
 
 
-def seta_que_sai_de(nome):
-    """Devolve a expressão regular de uma seta que o serviço só desenha depois de um COMMIT."""
+def evento_que_sai_de(nome):
+    """Devolve a expressão regular de uma linha que o serviço só escreve depois de um COMMIT."""
     tipos = [tipo for tipo, rota in EVENTOS.items() if rota.publicador == nome and rota.ouvintes]
-    return "|".join(tipos)
+    return f"publica ──► ({'|'.join(tipos)})"
 
 
 @pytest.mark.parametrize("mortes", [4, pytest.param(40, marks=pytest.mark.longo)])
@@ -117,9 +133,9 @@ def test_kill_com_a_fila_cheia_nao_perde_nem_repete_nada(maquina, mortes):
     maquina.abastecer(LANCADOR)
     servicos = dict(zip(SERVICOS, maquina.iniciar_servicos(*SERVICOS)))
     for nome in islice(cycle(SERVICOS), mortes):
-        setas = len(servicos[nome].linhas_com(seta_que_sai_de(nome)))
+        saidas = len(servicos[nome].linhas_com(evento_que_sai_de(nome)))
         maquina.rodar(f"{GRAVAR} --pedidos 300")
-        servicos[nome].esperar_linha(seta_que_sai_de(nome), vezes=setas + 1)
+        servicos[nome].esperar_linha(evento_que_sai_de(nome), vezes=saidas + 1)
         servicos[nome].matar()
         servicos[nome] = maquina.iniciar_servico(nome)
     maquina.esperar_fim()

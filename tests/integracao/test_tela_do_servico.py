@@ -1,37 +1,50 @@
-"""No seu terminal, um serviço desenha o que recebe, o que faz e o que publica.
+"""No seu terminal, um serviço conta os quatro passos de cada evento.
 
-O serviço, o banco e a Fila são os de verdade. O assunto é a tela, então não há um RabbitMQ.
+O serviço, o banco e a Fila são os de verdade. O assunto é a tela, então não há um RabbitMQ. O que
+depende dele, ou de como o programa liga as peças, está em test_servicos.py.
 """
 
-import re
 import sqlite3
 import sys
 from contextlib import closing
 from functools import partial
+from importlib import import_module
 from unittest.mock import Mock
 
 import pytest
+from pika.exceptions import AMQPError
 
-import servico_estoque
-import servico_pagamentos
 import servico_pedidos
 from comum.banco import Banco
 from comum.pasta import RAIZ
+from mensageria.conexao import SemConexao
 from mensageria.fila import Fila
 from programas import compra
 from saga.caixa_de_saida import ServicoDePedidos
-from saga.coreografia import EVENTOS, Rota, novo_evento
+from saga.coreografia import EVENTOS, SERVICOS, Rota, novo_evento
+from saga.diario import Diario
 from saga.falhas import FilaComFalhas, Interferencia
 from saga.servico import RESPOSTAS, Servico
 from servico_pagamentos import cobrar
 
-CABECALHO = "pedido Pedidos Estoque Pagamentos Envio"
-UMA_VENDA = [CABECALHO, "p-1 estoque.reservado", "p-1 ● cobrar()", "p-1 pagamento.aprovado"]
+CEP = "CEP fora da área de entrega"
+UMA_VENDA = [
+    "",
+    "p-1   1 recebe  ◄── estoque.reservado, de Estoque",
+    "p-1   2 grava    ●  cobrar()",
+    "p-1   3 publica ──► pagamento.aprovado, que Envio ouve",
+    "p-1   4 ack         para a fila apagar o que chegou no passo 1",
+]
 
 
 def evento(tipo="estoque.reservado", id="p-1", **campos):
     pedido = compra(livro=2) | {"id": id, "total": 10000, "motivo": None}
     return novo_evento(tipo, pedido, **campos)
+
+
+def reentregue(evento):
+    evento.reentregue = True
+    return evento
 
 
 def reservados(quantos):
@@ -40,7 +53,7 @@ def reservados(quantos):
 
 def fila_com(servico, *eventos):
     """Devolve a Fila do serviço, com estes eventos já entregues."""
-    fila = Fila(Mock(), "loja", servico, id_do_banco=1)
+    fila = Fila(Mock(), "loja", servico.nome, id_do_banco=1, tela=Diario(servico.ouve))
     fila.recibos = Mock()
     fila.entregues.extend(eventos)
     return fila
@@ -50,126 +63,225 @@ def tratar(servico, *eventos, passo=False, falha=None):
     """Faz o serviço tratar estes eventos num lote só."""
     fila = fila_com(servico, *eventos)
     if passo or falha:
-        fila = FilaComFalhas(fila, fila.diagrama, servico, Interferencia(passo, falha, ""))
+        fila = FilaComFalhas(fila, fila.tela, servico, Interferencia(passo, falha, ""))
     servico.processar_lote(fila)
 
 
 @pytest.fixture
-def banco():
+def servicos():
+    """{nome: serviço}, todos sobre um banco só."""
     with closing(Banco()) as banco:
-        for modulo in servico_pedidos, servico_estoque, servico_pagamentos:
+        servicos = {}
+        for nome in SERVICOS:
+            modulo = import_module(f"servico_{nome}")
             banco.executescript(modulo.TABELAS + RESPOSTAS)
-        yield banco
+            servicos[nome] = Servico(nome, dict(modulo.OUVE), banco)
+        yield servicos
 
 
 @pytest.fixture
-def pagamentos(banco):
-    return Servico("pagamentos", dict(servico_pagamentos.OUVE), banco)
+def pagamentos(servicos):
+    return servicos["pagamentos"]
 
 
 @pytest.fixture
 def tela(capsys):
-    """tela() devolve as linhas novas da tela, sem os traços das raias e das setas."""
-    return lambda: [
-        re.sub("[ │├┤─═◄►]+", " ", linha).strip() for linha in capsys.readouterr().out.splitlines()
+    """tela() devolve as linhas que apareceram depois da última chamada."""
+    return lambda: capsys.readouterr().out.splitlines()
+
+
+def como_bloco(linhas):
+    return "\n".join(["```text", *linhas, "```"])
+
+
+# --- um evento ---
+
+
+def test_uma_venda_aparece_em_pagamentos_como_no_readme(pagamentos, tela):
+    tratar(pagamentos, evento(id="p-5"))
+    assert como_bloco(tela()[1:]) in (RAIZ / "README.md").read_text("utf-8")
+
+
+def test_a_volta_depois_de_uma_morte_aparece_como_no_passeio(pagamentos, tela):
+    tratar(pagamentos, evento())
+    tratar(pagamentos, reentregue(evento()))
+    assert como_bloco(tela()[-4:-2]) in (RAIZ / "microsservicos/README.md").read_text("utf-8")
+
+
+def test_uma_compensacao_tem_setas_duplas_e_nao_e_uma_recusa(pagamentos, tela):
+    tratar(pagamentos, evento("envio.recusado", motivo=CEP))
+    assert tela()[1:4] == [
+        "p-1   1 recebe  ◄══ envio.recusado, de Envio",
+        "p-1   2 grava    ●  estornar()",
+        "p-1   3 publica ══► pagamento.estornado, que Estoque ouve",
     ]
 
 
-def test_uma_venda_aparece_em_pagamentos_como_no_readme(pagamentos, capsys):
-    tratar(pagamentos, evento(id="p-5"))
-    assert f"```text\n{capsys.readouterr().out}…\n" in (RAIZ / "README.md").read_text("utf-8")
+def test_uma_recusa_diz_o_motivo_no_passo_2(servicos, tela):
+    tratar(servicos["envio"], evento("pagamento.aprovado", cep="69900-062"))
+    assert tela()[1:4] == [
+        "p-1   1 recebe  ◄── pagamento.aprovado, de Pagamentos",
+        "p-1   2 grava    ●  despachar() recusa: CEP fora da área de entrega",
+        "p-1   3 publica ══► envio.recusado, que Pagamentos ouve",
+    ]
 
 
 @pytest.mark.parametrize(
-    "recebido, ponto",
+    "recebido, saida",
     [
-        (evento(cliente="ninguém"), "cobrar() recusa"),
-        (evento("envio.recusado", motivo="CEP fora da área de entrega"), "estornar()"),
+        (evento("envio.despachado"), "──► pedido.concluido"),
+        (evento("estoque.liberado", motivo=CEP), f"══► pedido.cancelado: {CEP}"),
     ],
 )
-def test_o_ponto_so_diz_recusa_se_foi_esta_funcao_que_recusou(pagamentos, tela, recebido, ponto):
-    tratar(pagamentos, recebido)
-    assert tela()[2] == f"p-1 ● {ponto}"
+def test_um_evento_que_ninguem_ouve_sai_com_o_motivo_se_tem_um(servicos, tela, recebido, saida):
+    tratar(servicos["pedidos"], recebido)
+    assert tela()[3] == f"p-1   3 publica {saida}"
 
 
-def test_um_evento_que_vem_duas_vezes_no_lote_mostra_a_funcao_uma_vez(pagamentos, tela):
-    tratar(pagamentos, evento(), evento())
-    assert tela() == [
-        CABECALHO,
-        "p-1 estoque.reservado",
-        "p-1 estoque.reservado",
-        "p-1 ● cobrar()",
-        "p-1 ● já feito: só publica",
-        "p-1 pagamento.aprovado",
-        "p-1 pagamento.aprovado*",
+@pytest.mark.parametrize(
+    "ouvintes, nomes",
+    [
+        (["envio", "fidelidade"], "Envio e Fidelidade"),
+        (["envio", "fidelidade", "pedidos"], "Envio, Fidelidade e Pedidos"),
+    ],
+)
+def test_varios_ouvintes_ficam_na_mesma_linha(pagamentos, tela, monkeypatch, ouvintes, nomes):
+    monkeypatch.setitem(EVENTOS, "pagamento.aprovado", Rota("pagamentos", ouvintes))
+    tratar(pagamentos, evento())
+    assert tela()[3] == f"p-1   3 publica ──► pagamento.aprovado, que {nomes} ouvem"
+
+
+@pytest.mark.parametrize(
+    "nome, recebido, funcao, saida",
+    [
+        ("pagamentos", evento(cliente="ninguém"), "cobrar", "pagamento.recusado"),
+        ("pedidos", evento("estoque.liberado", motivo=CEP), "cancelar", "pedido.cancelado"),
+    ],
+)
+def test_uma_resposta_repetida_nao_repete_o_motivo(servicos, tela, nome, recebido, funcao, saida):
+    tratar(servicos[nome], recebido)
+    tratar(servicos[nome], recebido)
+    assert tela()[-3:-1] == [
+        f"p-1   2 pula        {funcao}(), porque já tratou este evento",
+        f"p-1   3 publica ══► {saida}, que já estava gravado",
     ]
 
 
-def test_sob_o_lancador_so_aparece_o_que_o_servico_publica(pagamentos, tela, monkeypatch):
-    monkeypatch.setattr("saga.diagrama.DO_LANCADOR", True)
-    tratar(pagamentos, evento())
-    assert tela() == ["p-1 pagamento.aprovado"]
+def test_um_evento_reentregue_que_nunca_foi_tratado_e_gravado(pagamentos, tela):
+    tratar(pagamentos, reentregue(evento()))
+    assert tela()[2:] == UMA_VENDA[2:]
 
 
-def test_abrir_uma_saga_nao_repete_o_ponto_do_lote_anterior(banco, tela):
-    pedidos = ServicoDePedidos(servico_pedidos.OUVE, banco, servico_pedidos.criar)
+def test_um_id_comprido_empurra_a_linha_que_e_cortada_em_79_colunas(pagamentos, tela):
+    id = "x" * 60
+    tratar(pagamentos, evento(id=id))
+    assert tela()[1] == f"{id} 1 recebe  ◄── est…"
+
+
+def test_um_pedido_criado_sai_separado_do_lote_anterior_e_sem_numero(servicos, tela):
+    pedidos = ServicoDePedidos(
+        servico_pedidos.OUVE, servicos["pedidos"].banco, servico_pedidos.criar
+    )
     fila = fila_com(pedidos, evento("envio.despachado", id="antigo"))
     pedidos.processar_lote(fila)
-    assert "antigo ● concluir()" in tela()
-    pedidos.gravar([compra(livro=1)])
+    pedidos.gravar([compra(livro=1), compra(livro=1)])
     pedidos.abrir_sagas(fila)
-    assert tela() == [CABECALHO, "p-1 pedido.criado"]
+    assert tela()[4:] == [
+        "antigo 4 ack         para a fila apagar o que chegou no passo 1",
+        "",
+        "p-1     publica ──► pedido.criado, que Estoque ouve",
+        "p-2     publica ──► pedido.criado, que Estoque ouve",
+    ]
+
+
+@pytest.mark.parametrize("chamada", ["basic_publish", "basic_ack"])
+def test_se_a_conexao_cai_a_tela_tem_o_passo_3_e_nao_tem_o_ack(pagamentos, tela, chamada):
+    fila = fila_com(pagamentos, evento())
+    getattr(fila.canal, chamada).side_effect = AMQPError
+    with pytest.raises(SemConexao):
+        pagamentos.processar_lote(fila)
+    assert tela() == UMA_VENDA[:4]
 
 
 # --- os lotes ---
 
 
-def test_num_lote_de_oito_cada_evento_tem_o_seu_ponto(pagamentos, tela):
+def test_um_evento_que_vem_duas_vezes_no_lote_so_e_gravado_na_primeira(pagamentos, tela):
+    tratar(pagamentos, evento(), evento())
+    assert tela() == [
+        "",
+        "p-1   1 recebe  ◄── estoque.reservado, de Estoque",
+        "p-1   1 recebe  ◄── estoque.reservado, de Estoque",
+        "p-1   2 grava    ●  cobrar()",
+        "p-1   2 pula        cobrar(), porque já tratou este evento",
+        "p-1   3 publica ──► pagamento.aprovado, que Envio ouve",
+        "p-1   3 publica ──► pagamento.aprovado, que já estava gravado",
+        "p-1   4 ack         para a fila apagar o que chegou no passo 1",
+        "p-1   4 ack         para a fila apagar o que chegou no passo 1",
+    ]
+
+
+def test_num_lote_de_tipos_diferentes_cada_evento_mostra_a_sua_funcao(pagamentos, tela):
+    tratar(pagamentos, evento(), evento("envio.recusado", id="p-2", motivo=CEP))
+    assert tela()[3:5] == ["p-1   2 grava    ●  cobrar()", "p-2   2 grava    ●  estornar()"]
+
+
+def test_num_lote_de_oito_cada_evento_tem_as_suas_linhas(pagamentos, tela):
     tratar(pagamentos, *reservados(8))
-    assert tela()[9:17] == [f"p-{n} ● cobrar()" for n in range(1, 9)]
+    ids = [f"p-{n}" for n in range(1, 9)]
+    assert [linha[:3] for linha in tela()[1:]] == ids * 4
 
 
-def test_um_lote_maior_tem_uma_chegada_de_cada_tipo_e_nenhum_ponto(pagamentos, tela):
-    tratar(pagamentos, *reservados(8), evento("envio.recusado"))
-    chegadas = ["8 × estoque.reservado", "1 × envio.recusado"]
-    assert tela() == [CABECALHO, *chegadas, "8 × pagamento.aprovado", "1 × pagamento.estornado"]
-
-
-@pytest.mark.parametrize("quantos", [1, 9])
-def test_a_seta_de_outro_ouvinte_nao_e_uma_chegada(pagamentos, capsys, monkeypatch, quantos):
-    monkeypatch.setitem(EVENTOS, "estoque.reservado", Rota("estoque", ["envio", "pagamentos"]))
-    tratar(pagamentos, *reservados(quantos))
-    assert re.findall("├.*reservado.*►", capsys.readouterr().out) == ["├ estoque.reservado ─►"]
+def test_um_lote_maior_conta_as_linhas_iguais_e_separa_os_eventos_repetidos(pagamentos, tela):
+    tratar(pagamentos, *reservados(3))
+    tela()  # só o segundo lote interessa
+    primeiro, *outros = reservados(8)
+    tratar(pagamentos, reentregue(primeiro), *outros, evento("envio.recusado", motivo=CEP))
+    assert tela() == [
+        "",
+        "1 ×   1 recebe  ◄── estoque.reservado, reentregue: faltou o ack",
+        "7 ×   1 recebe  ◄── estoque.reservado, de Estoque",
+        "1 ×   1 recebe  ◄══ envio.recusado, de Envio",
+        "3 ×   2 pula        cobrar(), porque já tratou este evento",
+        "5 ×   2 grava    ●  cobrar()",
+        "1 ×   2 grava    ●  estornar()",
+        "3 ×   3 publica ──► pagamento.aprovado, que já estava gravado",
+        "5 ×   3 publica ──► pagamento.aprovado, que Envio ouve",
+        "1 ×   3 publica ══► pagamento.estornado, que Estoque ouve",
+        "9 ×   4 ack         para a fila apagar o que chegou no passo 1",
+    ]
 
 
 # --- --falha e --passo ---
 
 
 @pytest.mark.parametrize(
-    "quando, antes_da_queda",
+    "quando, ultimo_passo, queda",
     [
-        ("antes-de-gravar", []),
-        ("antes-de-responder", ["p-1 ● reservar()"]),
-        ("depois-de-responder", ["p-1 ● reservar()", "p-1 estoque.reservado"]),
+        ("antes-de-gravar", 1, "antes de gravar"),
+        ("antes-de-responder", 2, "antes de publicar"),
+        ("depois-de-responder", 3, "antes do ack"),
     ],
 )
-def test_antes_da_queda_aparece_o_que_foi_feito(banco, tela, monkeypatch, quando, antes_da_queda):
+def test_a_queda_diz_que_passo_nao_veio(pagamentos, tela, monkeypatch, quando, ultimo_passo, queda):
     monkeypatch.setattr("saga.falhas.morrer", sys.exit)
-    estoque = Servico("estoque", servico_estoque.OUVE, banco)
     with pytest.raises(SystemExit):
-        tratar(estoque, evento("pedido.criado"), falha=quando)
-    queda = f"p-1 × Estoque cai {quando.replace('-', ' ')}"
-    assert tela() == [CABECALHO, "p-1 pedido.criado", *antes_da_queda, queda]
+        tratar(pagamentos, evento(), falha=quando)
+    assert tela() == [*UMA_VENDA[: ultimo_passo + 1], f"p-1     cai      ×  {queda}"]
 
 
-def test_com_passo_o_trabalho_do_lote_aparece_antes_da_espera(pagamentos, tela, monkeypatch):
+def test_com_passo_o_trabalho_vem_antes_da_espera_e_o_ack_so_no_fim(pagamentos, tela, monkeypatch):
     monkeypatch.setattr("saga.falhas.ENTER", Mock())
     tratar(pagamentos, *reservados(2), passo=True)
-    assert [linha for linha in tela() if re.search("●|Enter", linha)] == [
-        "p-1 ● cobrar()",
-        "p-2 ● cobrar()",
+    assert tela()[3:] == [
+        "p-1   2 grava    ●  cobrar()",
+        "p-2   2 grava    ●  cobrar()",
         "pagamentos: p-1:pagamento.aprovado está gravado. Enter publica",
+        "p-1   3 publica ──► pagamento.aprovado, que Envio ouve",
         "pagamentos: p-2:pagamento.aprovado está gravado. Enter publica",
+        "p-2   3 publica ──► pagamento.aprovado, que Envio ouve",
+        "p-1   4 ack         para a fila apagar o que chegou no passo 1",
+        "p-2   4 ack         para a fila apagar o que chegou no passo 1",
     ]
 
 
@@ -179,11 +291,11 @@ def test_com_passo_o_trabalho_do_lote_aparece_antes_da_espera(pagamentos, tela, 
 def test_se_uma_funcao_levanta_um_erro_nenhum_trabalho_do_lote_aparece(pagamentos, tela):
     pagamentos.ouve["envio.recusado"] = lambda banco, pedido: banco.execute("um engano")
     with pytest.raises(sqlite3.OperationalError):
-        tratar(pagamentos, evento(), evento("envio.recusado"))
-    assert tela() == [CABECALHO, "p-1 estoque.reservado", "p-1 envio.recusado"]
+        tratar(pagamentos, evento(), evento("envio.recusado", motivo=CEP))
+    assert tela() == [*UMA_VENDA[:2], "p-1   1 recebe  ◄══ envio.recusado, de Envio"]
 
 
-def test_uma_funcao_que_esvazia_o_pedido_nao_muda_o_desenho(pagamentos, tela):
+def test_uma_funcao_que_esvazia_o_pedido_nao_muda_a_tela(pagamentos, tela):
     def cobrar(banco, pedido):
         resposta = novo_evento("pagamento.aprovado", pedido)
         pedido.clear()
@@ -192,6 +304,15 @@ def test_uma_funcao_que_esvazia_o_pedido_nao_muda_o_desenho(pagamentos, tela):
     pagamentos.ouve["estoque.reservado"] = cobrar
     tratar(pagamentos, evento())
     assert tela() == UMA_VENDA
+
+
+def test_uma_recusa_sem_motivo_termina_em_recusa(pagamentos, tela):
+    def cobrar(banco, pedido):
+        return novo_evento("pagamento.recusado", pedido)
+
+    pagamentos.ouve["estoque.reservado"] = cobrar
+    tratar(pagamentos, evento())
+    assert tela()[2] == "p-1   2 grava    ●  cobrar() recusa"
 
 
 class Cobrador:
@@ -210,7 +331,7 @@ class Cobrador:
         (Cobrador(), "Cobrador"),
     ],
 )
-def test_todo_tratador_tem_um_nome_no_desenho(pagamentos, tela, tratador, nome):
+def test_todo_tratador_tem_um_nome_na_tela(pagamentos, tela, tratador, nome):
     pagamentos.ouve["estoque.reservado"] = tratador
     tratar(pagamentos, evento())
-    assert tela()[2] == f"p-1 ● {nome}()"
+    assert tela()[2] == f"p-1   2 grava    ●  {nome}()"
