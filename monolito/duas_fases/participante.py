@@ -56,7 +56,9 @@ class Participante:
     def preparar(self, pedido: Pedido) -> None:
         """Fase 1. Grava a promessa no disco, o que é votar SIM, ou levanta Recusa, que é o NÃO."""
         id = pedido["id"]
-        if self.promessa(id):  # a pergunta veio de novo, e o voto é o mesmo
+        # Se a pergunta vem de novo, o voto é o mesmo, mas só enquanto a promessa existe. Isso basta
+        # aqui, porque a nossa rede nunca traz um `preparar` depois da decisão.
+        if self.promessa(id):
             return
         recursos = self.negocio.o_que_trava(pedido)
         self.esperar_as_travas(id, recursos)
