@@ -9,9 +9,9 @@ Você pode pular os outros:
 
 validacao.py        confere os eventos e as respostas
 pasta_da_loja.py    a pasta de dados, o nome da loja e os bancos
-com_o_lancador.py   o que orquestracao.py combina com os programas que ele inicia
+com_o_lancador.py   como orquestracao.py conversa com os programas que ele inicia
 sala.py             só serve a uma loja em vários computadores
-tela.py             quando um serviço pode mostrar o que está fazendo
+tela.py             os momentos em que um serviço pode escrever na tela
 diario.py           a tela de um serviço no seu próprio terminal, com os quatro passos
 diagrama.py         a tela do lançador, com uma raia para cada serviço
 """

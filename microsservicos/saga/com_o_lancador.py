@@ -1,4 +1,4 @@
-"""O que o lançador, orquestracao.py, combina com os programas que ele inicia. Você pode pular.
+"""Como o lançador, orquestracao.py, conversa com os programas que ele inicia. Você pode pular.
 
 O lançador repassa os Enters pela entrada padrão de cada programa. A opção --passo também usa essa
 entrada, mesmo quando o serviço roda no seu próprio terminal.

@@ -1,6 +1,6 @@
 """A tela de um serviço no seu próprio terminal. Este arquivo só escreve, e você pode pular.
 
-Cada linha conta um passo de `processar_lote`, em servico.py, e leva o número dele:
+As linhas numeradas são os passos de `processar_lote`, em servico.py:
 
     p-1   1 recebe  ◄── estoque.reservado, de Estoque
     p-1   2 grava    ●  cobrar()
@@ -26,7 +26,7 @@ QUEDAS = {  # para cada momento de --falha, o passo que não veio
 
 
 class Diario(Tela):
-    """Conta os quatro passos de cada evento. ouve: como em `Servico`."""
+    """Mostra os quatro passos de cada evento. ouve: como em `Servico`."""
 
     def __init__(self, ouve: Mapping[str, Tratador]):
         self.ouve = ouve
@@ -59,7 +59,7 @@ class Diario(Tela):
         _escrever(eventos, [ACK] * len(eventos))
 
     def mostrar_queda(self, evento: Evento, quando: str) -> None:
-        """Diz que passo não veio."""
+        """Diz antes de qual passo o serviço caiu."""
         _escrever([evento], [QUEDAS[quando]], "vermelho")
 
 

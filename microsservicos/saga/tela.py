@@ -1,4 +1,4 @@
-"""Quando um serviço pode mostrar o que está fazendo. Você pode pular este arquivo."""
+"""Os momentos em que um serviço pode escrever na tela. Você pode pular este arquivo."""
 
 from saga.coreografia import Evento
 

@@ -56,8 +56,8 @@ class Participante:
     def preparar(self, pedido: Pedido) -> None:
         """Fase 1. Grava a promessa no disco, o que é votar SIM, ou levanta Recusa, que é o NÃO."""
         id = pedido["id"]
-        # Se a pergunta vem de novo, o voto é o mesmo, mas só enquanto a promessa existe. Isso basta
-        # aqui, porque a nossa rede nunca traz um `preparar` depois da decisão.
+        # Se a pergunta vem de novo, o voto é o mesmo, mas só enquanto a promessa existe. Depois da
+        # decisão, o banco prometeria outra vez, mas a nossa rede nunca traz um `preparar` atrasado.
         if self.promessa(id):
             return
         recursos = self.negocio.o_que_trava(pedido)
