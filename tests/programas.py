@@ -150,6 +150,12 @@ class Maquina:
             programa.esperar_linha(ate)
         return programa
 
+    def iniciar_num_terminal(self, comando: str) -> Programa:
+        """Como `iniciar`, mas o programa lê e escreve num pseudoterminal. Só no Linux."""
+        codigo = "import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))"
+        argumentos = [sys.executable, *shlex.split(comando), "--dados", str(self.dados)]
+        return self.executar(sys.executable, "-c", codigo, *argumentos)
+
     def terminar(self, programa: Programa, status: int = 0, entrada: str = "") -> str:
         """Digita a entrada, espera o programa terminar com este status e devolve a tela."""
         programa.communicate(entrada, PRAZO)

@@ -3,7 +3,6 @@
 import json
 import re
 import sqlite3
-import sys
 from contextlib import closing
 
 import pytest
@@ -407,7 +406,6 @@ def test_a_codificacao_do_windows_nao_impede_o_desenho(maquina):
 )
 def test_um_terminal_so_tem_cores_se_as_quer(maquina, variaveis, colorido):
     maquina.ambiente |= {"TERM": "xterm", "NO_COLOR": "", **variaveis}
-    num_terminal = [sys.executable, "-c", "import pty, sys; pty.spawn(sys.argv[1:])"]
-    programa = maquina.executar(*num_terminal, sys.executable, MONOLITO, f"--dados={maquina.dados}")
+    programa = maquina.iniciar_num_terminal(MONOLITO)
     programa.esperar_linha("tudo certo")
     assert ("\033" in programa.tela) is colorido

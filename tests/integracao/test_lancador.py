@@ -6,6 +6,7 @@ import shutil
 import signal
 import socket
 import sqlite3
+import sys
 from contextlib import ExitStack, closing
 from types import SimpleNamespace
 
@@ -17,6 +18,7 @@ from programas import (
     GRAVAR,
     LANCADOR,
     PEDIDOS,
+    RABBITMQ,
     Maquina,
     cabe_na_tela,
     compra,
@@ -89,14 +91,32 @@ def test_um_nome_mata_o_servico_e_o_pedido_espera_o_nome_traze_lo_de_volta(maqui
     lancador.digitar("envio", ate="envio morreu")
     lancador.digitar("sucesso", ate="pagamento.aprovado")
     assert maquina.vendas() == (2, 10000, 0)
+    assert not lancador.linhas_com("já volta")
     lancador.digitar("envio", ate="pedido.concluido")
     assert maquina.vendas() == sucessos(1)
+
+
+def test_um_enter_nao_encerra_o_lancador_que_tem_um_servico_parado(maquina):
+    lancador = maquina.iniciar(f"{LANCADOR} --sem-pedido --falha envio", ate="fora do ar")
+    lancador.digitar()
+    lancador.digitar("veredito", ate="^Veredito|Traceback")  # ele obedece na ordem
+    assert not lancador.linhas_com("Traceback")
 
 
 @pytest.mark.longo
 def test_com_arquivo_pedidos_le_a_entrada_padrao_do_lancador(maquina):
     maquina.rodar(f"{LANCADOR} --arquivo - --ate-concluir", entrada=em_linhas(compra(caneca=3)))
     assert maquina.vendas() == (3, 7500, 1)
+
+
+@pytest.mark.so_linux
+@pytest.mark.parametrize("arquivo", ["<(cat pedido.txt)", "pedido.txt"], ids=["pipe", "comum"])
+def test_pedidos_acha_o_arquivo_que_voce_indica_no_shell_de_outra_pasta(maquina, arquivo):
+    (maquina.pasta / "pedido.txt").write_text(em_linhas(compra(caneca=3)), "utf-8")
+    no_shell = f'cd "{maquina.pasta}" && exec "$@" --arquivo {arquivo}'
+    comando = [sys.executable, str(maquina.projeto / LANCADOR), f"--dados={maquina.dados}"]
+    maquina.executar("bash", "-c", no_shell, "bash", *comando).esperar_linha("Procuro o RabbitMQ")
+    assert maquina.sql("microsservicos/pedidos", "SELECT total FROM pedidos") == [(7500,)]
 
 
 @pytest.mark.so_linux
@@ -180,7 +200,12 @@ def pedido_antigo(tmp_path_factory):
     """A tela de um lançador que, com --ate-concluir, só termina um pedido que já esperava."""
     with Maquina(tmp_path_factory.mktemp("antigo")) as maquina:
         maquina.rodar(GRAVAR)
-        return maquina.rodar(f"{LANCADOR} --sem-pedido --ate-concluir")
+        return maquina.rodar(f"{LANCADOR} --sem-pedido --ate-concluir", entrada="ajuda\n")
+
+
+@pytest.mark.longo
+def test_com_ate_concluir_o_que_voce_digita_nao_e_lido(pedido_antigo):
+    assert "Digite um nome" not in pedido_antigo
 
 
 @pytest.mark.longo
@@ -201,9 +226,14 @@ def test_sem_nada_pendente_os_quatro_dizem_que_estao_ouvindo(ocioso):
 
 
 @pytest.mark.so_linux
-def test_quem_e_morto_de_fora_volta_e_diz_que_esta_ouvindo(em_aula):
-    os.kill(*em_aula.maquina.processos("servico_estoque"), signal.SIGKILL)
-    em_aula.lancador.esperar_linha("estoque: ouvindo")
+@pytest.mark.parametrize(
+    "programa, conectou", [(ESTOQUE, "estoque: ouvindo"), (RABBITMQ, "rabbitmq: usando")]
+)
+def test_quem_e_morto_de_fora_volta_e_diz_que_se_conectou(em_aula, programa, conectou):
+    antes = em_aula.lancador.tela
+    os.kill(*em_aula.maquina.processos(programa), signal.SIGKILL)
+    em_aula.lancador.esperar_linha(conectou, vezes=antes.count(conectou) + 1)
+    exigir_nesta_ordem(em_aula.lancador.tela.removeprefix(antes), "já volta", programa, conectou)
 
 
 def test_quem_volta_pelo_nome_diz_que_esta_ouvindo_mesmo_com_um_pedido_a_espera(em_aula):
@@ -309,6 +339,16 @@ def test_so_o_lancador_esta_no_grupo_de_processos_que_recebe_o_ctrl_c(em_aula):
     assert [pid for pid in pids if os.getpgid(pid) == grupo] == [em_aula.lancador.pid]
 
 
+@pytest.mark.longo
+@pytest.mark.so_linux
+def test_o_ctrl_c_chega_tambem_a_pedidos_enquanto_ele_espera_a_entrada(maquina):
+    lancador = maquina.iniciar(f"{LANCADOR} --arquivo -")
+    esperar(lambda: maquina.processos("--so-gravar"), "o início de Pedidos")
+    grupo = os.getpgid(*maquina.processos("--so-gravar"))
+    maquina.terminar(lancador, status=2)  # a entrada acaba sem nenhum pedido
+    assert grupo == lancador.pid
+
+
 def test_no_fim_o_rabbitmq_morre_depois_dos_servicos(maquina):
     maquina.rodar_antes(ANOTAR_OS_PROCESSOS)
     lancador = maquina.iniciar(f"{LANCADOR} --ate-concluir")
@@ -321,6 +361,29 @@ def test_ctrl_c_mostra_o_veredito(maquina):
     lancador = maquina.iniciar(LANCADOR, ate="pedido.concluido")
     lancador.send_signal(signal.SIGINT)
     assert maquina.terminar(lancador).endswith("tudo certo\n")
+
+
+@pytest.mark.so_linux
+def test_num_terminal_ctrl_d_tambem_mostra_o_veredito(maquina):
+    lancador = maquina.iniciar_num_terminal(f"{LANCADOR} --sem-pedido")
+    lancador.esperar_linha("Ctrl-C encerra tudo")
+    lancador.digitar("\x04", ate="Veredito")  # é o caractere que o Ctrl-D manda
+    maquina.terminar(lancador)
+
+
+@pytest.mark.longo
+def test_fora_de_um_terminal_o_fim_da_entrada_nao_encerra_o_lancador(maquina):
+    lancador = maquina.iniciar(LANCADOR)
+    lancador.stdin.close()
+    lancador.esperar_linha("pedido.concluido|^Veredito")
+    assert not lancador.linhas_com("^Veredito")
+
+
+def test_sem_o_rabbitmq_instalado_ate_concluir_para_antes_de_iniciar_os_servicos(isolada):
+    isolada.rodar_antes("import shutil; shutil.which = lambda nome: None")
+    tela = isolada.rodar(f"{LANCADOR} --ate-concluir", status=1)
+    exigir_nesta_ordem(tela, "rabbitmq.py parou", "p-1 pendente")
+    assert "Inicio os serviços" not in tela
 
 
 @pytest.mark.so_linux
@@ -458,7 +521,8 @@ def test_um_servico_que_voce_ja_iniciou_nao_e_iniciado_outra_vez(apressado):
 
 
 def test_uma_falha_tambem_atinge_o_servico_que_voce_inicia_pelo_nome(apressado):
-    assert apressado.linhas_com("Pagamentos cai antes de responder")
+    comando = "servico_pagamentos.py --falha antes-de-responder"
+    exigir_nesta_ordem(apressado.tela, comando, "Pagamentos cai antes de responder")
 
 
 @pytest.mark.so_linux
@@ -497,6 +561,18 @@ def test_um_erro_numa_funcao_nao_grava_nada_e_a_saga_continua_depois_do_conserto
     assert maquina.sql("microsservicos/estoque", "SELECT * FROM reservas") == []
     maquina.editar(ESTOQUE, "open('nao-existe')", certo)
     maquina.rodar(f"{LANCADOR} --sem-pedido --ate-concluir")
+    assert maquina.vendas() == sucessos(1)
+
+
+@pytest.mark.longo
+def test_quem_parou_por_um_erro_so_volta_quando_voce_digita_o_nome(maquina):
+    certo = 'return novo_evento("estoque.reservado", pedido)'
+    maquina.editar(ESTOQUE, certo, "open('nao-existe')")
+    lancador = maquina.iniciar(LANCADOR, ate="estoque parou")
+    lancador.digitar("veredito", ate="^Veredito")  # ele só obedece depois de tratar a morte
+    assert len(lancador.linhas_com(f"{ESTOQUE} --dados")) == 1
+    maquina.editar(ESTOQUE, "open('nao-existe')", certo)
+    lancador.digitar("estoque", ate="pedido.concluido")
     assert maquina.vendas() == sucessos(1)
 
 
