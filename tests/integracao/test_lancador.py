@@ -164,7 +164,7 @@ def atrasar_a_segunda_linha(*textos, **opcoes):
     escrever(*textos, **opcoes)
 
 def atrasar_estoque(acao, argumentos):
-    if acao == "subprocess.Popen" and "servico_estoque.py" in str(argumentos):
+    if acao == "subprocess.Popen" and "servico_estoque.py" in str(argumentos[1]):  # o comando
         while b"pedido.criado" not in tela.read_bytes():
             time.sleep(0.02)
 
