@@ -96,6 +96,7 @@ def test_um_nome_mata_o_servico_e_o_pedido_espera_o_nome_traze_lo_de_volta(maqui
     assert maquina.vendas() == sucessos(1)
 
 
+@pytest.mark.longo
 def test_um_enter_nao_encerra_o_lancador_que_tem_um_servico_parado(maquina):
     lancador = maquina.iniciar(f"{LANCADOR} --sem-pedido --falha envio", ate="fora do ar")
     lancador.digitar()
@@ -110,7 +111,11 @@ def test_com_arquivo_pedidos_le_a_entrada_padrao_do_lancador(maquina):
 
 
 @pytest.mark.so_linux
-@pytest.mark.parametrize("arquivo", ["<(cat pedido.txt)", "pedido.txt"], ids=["pipe", "comum"])
+@pytest.mark.parametrize(
+    "arquivo",
+    ["<(cat pedido.txt)", pytest.param("pedido.txt", marks=pytest.mark.longo)],
+    ids=["pipe", "comum"],
+)
 def test_pedidos_acha_o_arquivo_que_voce_indica_no_shell_de_outra_pasta(maquina, arquivo):
     (maquina.pasta / "pedido.txt").write_text(em_linhas(compra(caneca=3)), "utf-8")
     no_shell = f'cd "{maquina.pasta}" && exec "$@" --arquivo {arquivo}'
@@ -227,7 +232,11 @@ def test_sem_nada_pendente_os_quatro_dizem_que_estao_ouvindo(ocioso):
 
 @pytest.mark.so_linux
 @pytest.mark.parametrize(
-    "programa, conectou", [(ESTOQUE, "estoque: ouvindo"), (RABBITMQ, "rabbitmq: usando")]
+    "programa, conectou",
+    [
+        (ESTOQUE, "estoque: ouvindo"),
+        pytest.param(RABBITMQ, "rabbitmq: usando", marks=pytest.mark.longo),
+    ],
 )
 def test_quem_e_morto_de_fora_volta_e_diz_que_se_conectou(em_aula, programa, conectou):
     antes = em_aula.lancador.tela
