@@ -22,6 +22,7 @@ from mensageria.fila import Fila
 from programas import compra
 from saga.caixa_de_saida import ServicoDePedidos
 from saga.coreografia import EVENTOS, SERVICOS, Rota, novo_evento
+from saga.diagrama import Diagrama
 from saga.diario import Diario
 from saga.falhas import FilaComFalhas, Interferencia
 from saga.servico import RESPOSTAS, Servico
@@ -249,6 +250,16 @@ def test_um_lote_maior_conta_as_linhas_iguais_e_separa_os_eventos_repetidos(paga
         "5 ×   3 publica ──► pagamento.aprovado, que Envio ouve",
         "1 ×   3 publica ══► pagamento.estornado, que Estoque ouve",
         "9 ×   4 ack         para a fila apagar o que chegou no passo 1",
+    ]
+
+
+def test_sob_o_lancador_um_lote_maior_tem_uma_seta_de_cada_tipo(pagamentos, tela):
+    fila = fila_com(pagamentos, *reservados(8), evento("envio.recusado", motivo=CEP))
+    fila.tela = Diagrama("pagamentos")
+    pagamentos.processar_lote(fila)
+    assert tela() == [
+        "8 ×        │                     │                     ├─ pagamento.aprovado ►│",
+        "1 ×        │                     │◄pagamento.estornado═┤                      │",
     ]
 
 
