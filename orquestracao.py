@@ -14,6 +14,7 @@ from pathlib import Path
 # Os módulos abaixo estão na pasta dos serviços.
 sys.path.insert(0, str(Path(__file__).resolve().parent / "microsservicos"))
 
+from bastidores.pasta_da_loja import pasta_da_saga
 from comum.opcoes import LinhaDeComando, palavras_do_pedido
 from comum.pasta import Pasta
 from comum.terminal import configurar_terminal, dizer
@@ -21,7 +22,6 @@ from lancador import apoio
 from lancador.programa import Programa, gravar_pedido
 from lancador.supervisor import Supervisor
 from saga.coreografia import SERVICOS  # ["pedidos", "estoque", "pagamentos", "envio"]
-from saga.pasta_da_loja import pasta_da_saga
 
 
 def main() -> int:

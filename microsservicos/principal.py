@@ -10,21 +10,21 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NoReturn
 
-from comum.banco import Banco
-from comum.opcoes import MOMENTOS, LinhaDeComando, ler_pedidos
-from comum.pedido import PedidoNovo
-from comum.terminal import POUCOS, configurar_terminal, dizer
-from saga.com_o_lancador import DO_LANCADOR, ouvir_entrada
-from saga.diagrama import Diagrama
-from saga.diario import Diario
-from saga.falhas import Interferencia
-from saga.pasta_da_loja import (
+from bastidores.com_o_lancador import DO_LANCADOR, ouvir_entrada
+from bastidores.diagrama import Diagrama
+from bastidores.diario import Diario
+from bastidores.falhas import Interferencia
+from bastidores.pasta_da_loja import (
     abrir_o_banco,
     conferir_o_banco_de_pedidos,
     nome_gravado,
     pasta_da_saga,
 )
-from saga.sala import sufixo_dos_ids
+from bastidores.sala import sufixo_dos_ids
+from comum.banco import Banco
+from comum.opcoes import MOMENTOS, LinhaDeComando, ler_pedidos
+from comum.pedido import PedidoNovo
+from comum.terminal import POUCOS, configurar_terminal, dizer
 from saga.servico import Servico, Tratador
 
 
@@ -38,7 +38,7 @@ def main(nome: str, tabelas: str, ouve: Mapping[str, Tratador], descricao: str) 
 def abrir_o_banco_de_pedidos(
     tabelas: str, ouve: Mapping[str, Tratador], dados: Path | None
 ) -> tuple[Banco, str]:
-    """Devolve o banco e o sufixo dos ids, que é "" fora de uma sala (veja saga/sala.py).
+    """Devolve o banco e o sufixo dos ids, que é "" fora de uma sala (veja bastidores/sala.py).
 
     dados: o valor de --dados, se houver.
     """

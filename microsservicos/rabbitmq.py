@@ -8,6 +8,7 @@ import sys
 import time
 from subprocess import Popen
 
+from bastidores.com_o_lancador import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ, ouvir_entrada
 from comum.opcoes import LinhaDeComando
 from comum.terminal import configurar_terminal, dizer
 from mensageria.broker_privado import desta_maquina, ligar_no, livre, servidor_instalado
@@ -19,7 +20,6 @@ from mensageria.conexao import (
     conectar,
     ler_enderecos,
 )
-from saga.com_o_lancador import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ, ouvir_entrada
 
 # Não tomamos a porta de um RabbitMQ que já estava ligado, porque ele pode estar só reiniciando.
 SE_ELE_PARAR = "rabbitmq: se esse RabbitMQ parar, inicie rabbitmq.py de novo para ligar outro"

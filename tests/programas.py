@@ -15,9 +15,9 @@ from pathlib import Path
 from subprocess import PIPE, STDOUT, Popen
 from typing import Any
 
+from bastidores.com_o_lancador import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ
 from comum.pasta import RAIZ
 from comum.terminal import LARGURA
-from saga.com_o_lancador import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ
 
 MONOLITO = "monolito/app.py"
 LANCADOR = "orquestracao.py"

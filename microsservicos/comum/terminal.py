@@ -4,8 +4,6 @@ import os
 import signal
 import sys
 import textwrap
-import threading
-from collections.abc import Callable
 from typing import NoReturn
 
 WINDOWS = os.name == "nt"
@@ -56,21 +54,6 @@ def perguntar(texto: str, cor: str = "") -> str:
     if tem_teclado() and not linha:  # um Ctrl-D não termina a linha
         print()
     return linha
-
-
-def ler_linhas(ao_ler: Callable[[str], None], ao_acabar: Callable[[], None]) -> None:
-    """Numa thread, chama ao_ler(linha) a cada Enter e ao_acabar() quando a entrada acaba."""
-
-    def ler() -> None:
-        with open(0, "rb", buffering=0, closefd=False) as entrada:
-            for linha in entrada:
-                digitado = linha.decode("utf-8", "replace").strip()
-                if not digitado and tem_teclado() and num_terminal():
-                    print("\033[A", end="", flush=True)  # volta à linha vazia que o Enter deixou
-                ao_ler(digitado)
-        ao_acabar()
-
-    threading.Thread(target=ler, daemon=True).start()
 
 
 def sair_com_erro(mensagem: str) -> NoReturn:

@@ -7,21 +7,21 @@ import os
 from argparse import Namespace
 from importlib import import_module
 
-from comum.banco import Bancos
-from comum.estado import estado_em_json, mostrar_pedidos, pendentes
-from comum.opcoes import ler_pedidos
-from comum.pasta import Pasta
-from comum.terminal import dizer, sair_com_erro
-from comum.veredito import julgar
-from saga import sala
-from saga.coreografia import SERVICOS
-from saga.pasta_da_loja import (
+from bastidores import sala
+from bastidores.pasta_da_loja import (
     ARQUIVO_DO_NOME,
     TABELA_DO_NOME,
     conferir_o_banco_de_pedidos,
     nome_da_loja,
     nome_gravado,
 )
+from comum.banco import Bancos
+from comum.estado import estado_em_json, mostrar_pedidos, pendentes
+from comum.opcoes import ler_pedidos
+from comum.pasta import Pasta
+from comum.terminal import dizer, sair_com_erro
+from comum.veredito import julgar
+from saga.coreografia import SERVICOS
 from saga.servico import RESPOSTAS
 
 ESQUEMAS = {nome: import_module(f"servico_{nome}").TABELAS + RESPOSTAS for nome in SERVICOS}

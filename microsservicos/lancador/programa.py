@@ -17,7 +17,7 @@ class Programa:
 
     Um programa preso ao lançador não ouve o terminal. A entrada dele é um pipe, que traz os Enters
     e que se fecha quando o lançador morre. Então ele morre junto (veja `ouvir_entrada`, em
-    saga/com_o_lancador.py).
+    bastidores/com_o_lancador.py).
     """
 
     nome: str  # o que você digita para matá-lo ou iniciá-lo, como "envio"

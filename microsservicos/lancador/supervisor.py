@@ -10,13 +10,14 @@ from queue import SimpleQueue
 from subprocess import Popen
 from threading import Thread
 
+from bastidores.com_o_lancador import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ
+from bastidores.teclado import ler_linhas
 from comum.opcoes import QuemCai
 from comum.pasta import Pasta
 from comum.pedido import CENARIOS
-from comum.terminal import dizer, ler_linhas, tem_teclado
+from comum.terminal import dizer, tem_teclado
 from lancador import apoio
 from lancador.programa import Programa, gravar_pedido
-from saga.com_o_lancador import ACHOU_UM_RABBITMQ, LIGOU_UM_RABBITMQ
 
 DICA = 'Digite "ajuda" para ver como matar um serviço ou comprar. Ctrl-C encerra tudo.'
 AJUDA = """Digite um nome para matar o programa e de novo para iniciar:

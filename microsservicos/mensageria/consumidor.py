@@ -3,13 +3,13 @@
 import time
 from typing import NoReturn
 
+from bastidores.falhas import FilaComFalhas, Interferencia
+from bastidores.tela import Tela
 from comum.terminal import dizer, variavel
 from mensageria.conexao import Espera, SemConexao, conectar, ler_enderecos
 from mensageria.fila import Fila
 from mensageria.registro import identificar
-from saga.falhas import FilaComFalhas, Interferencia
 from saga.servico import Servico
-from saga.tela import Tela
 
 
 def servir(

@@ -13,13 +13,13 @@ from pika import BasicProperties, Connection
 from pika.adapters.thread_safe_connection import Channel
 from pika.spec import Basic
 
+from bastidores.tela import Tela
 from comum.terminal import abreviar, dizer, legivel
 from mensageria.conexao import SemConexao, erro_do_pika_vira_sem_conexao
 from mensageria.recibos import Recibos
 from mensageria.registro import registrar_o_banco
 from mensageria.topologia import declarar
 from saga.coreografia import EVENTOS, Evento
-from saga.tela import Tela
 from saga.validacao import conferir_corpo
 
 LOTE = 500  # quantos eventos, no máximo, um serviço trata de uma vez

@@ -7,7 +7,7 @@ recuperação, `promessas`, não é. Um participante que caiu não atende mais n
 recebe SemResposta na hora. Numa rede de verdade, o coordenador só chegaria a essa conclusão depois
 de um prazo (timeout).
 
-Leia lado a lado com microsservicos/saga/falhas.py.
+Leia lado a lado com microsservicos/bastidores/falhas.py.
 """
 
 from abc import ABC, abstractmethod

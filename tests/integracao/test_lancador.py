@@ -594,7 +594,8 @@ def test_um_campo_novo_viaja_com_o_pedido(maquina):
 
 @pytest.mark.longo
 def test_o_lancador_entende_rabbitmq_py_mesmo_com_outras_palavras(maquina):
-    maquina.editar("microsservicos/saga/com_o_lancador.py", "usando o que responde", "achei um")
+    arquivo = "microsservicos/bastidores/com_o_lancador.py"
+    maquina.editar(arquivo, "usando o que responde", "achei um")
     tela = maquina.rodar(f"{LANCADOR} --ate-concluir")
     exigir_nesta_ordem(tela, "rabbitmq: achei um", "p-1 concluido")
 

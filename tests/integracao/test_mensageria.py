@@ -9,13 +9,13 @@ from unittest.mock import Mock
 import pytest
 from pika.spec import Basic
 
+from bastidores.tela import Tela
 from mensageria.conexao import URL_PADRAO, SemConexao, conectar, ler_enderecos
 from mensageria.fila import Fila
 from mensageria.recibos import Recibos
 from pedidos import criar
 from programas import compra, esperar
 from saga.coreografia import novo_evento
-from saga.tela import Tela
 
 NINGUEM = "amqp://127.0.0.1:1/"
 

@@ -15,6 +15,9 @@ import pytest
 from pika.exceptions import AMQPError
 
 import servico_pedidos
+from bastidores.diagrama import Diagrama
+from bastidores.diario import Diario
+from bastidores.falhas import FilaComFalhas, Interferencia
 from comum.banco import Banco
 from comum.pasta import RAIZ
 from mensageria.conexao import SemConexao
@@ -22,9 +25,6 @@ from mensageria.fila import Fila
 from programas import compra
 from saga.caixa_de_saida import ServicoDePedidos
 from saga.coreografia import EVENTOS, SERVICOS, Rota, novo_evento
-from saga.diagrama import Diagrama
-from saga.diario import Diario
-from saga.falhas import FilaComFalhas, Interferencia
 from saga.servico import RESPOSTAS, Servico
 from servico_pagamentos import cobrar
 
@@ -275,14 +275,14 @@ def test_sob_o_lancador_um_lote_maior_tem_uma_seta_de_cada_tipo(pagamentos, tela
     ],
 )
 def test_a_queda_diz_que_passo_nao_veio(pagamentos, tela, monkeypatch, quando, ultimo_passo, queda):
-    monkeypatch.setattr("saga.falhas.morrer", sys.exit)
+    monkeypatch.setattr("bastidores.falhas.morrer", sys.exit)
     with pytest.raises(SystemExit):
         tratar(pagamentos, evento(), falha=quando)
     assert tela() == [*UMA_VENDA[: ultimo_passo + 1], f"p-1     cai      ×  {queda}"]
 
 
 def test_com_passo_o_trabalho_vem_antes_da_espera_e_o_ack_so_no_fim(pagamentos, tela, monkeypatch):
-    monkeypatch.setattr("saga.falhas.ENTER", Mock())
+    monkeypatch.setattr("bastidores.falhas.ENTER", Mock())
     tratar(pagamentos, *reservados(2), passo=True)
     assert tela()[3:] == [
         "p-1   2 grava    ●  cobrar()",

@@ -10,13 +10,13 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any, NoReturn
 
+from bastidores.diagrama import passos_de
 from comum.opcoes import QuemCai
 from comum.partes import PARTES
 from comum.pasta import Esquemas
 from comum.raias import Passo, passo_de_queda
 from saga.caixa_de_saida import ServicoDePedidos
 from saga.coreografia import EVENTOS, SERVICOS, Evento
-from saga.diagrama import passos_de
 from saga.servico import RESPOSTAS, FilaDeEventos, Servico
 from simulacao.banco import BancoSimulado
 from simulacao.busca import Falha, Plano

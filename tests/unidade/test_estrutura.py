@@ -12,10 +12,11 @@ PODE_IMPORTAR = {  # além da biblioteca padrão e de comum/
     "monolito/duas_fases": {"duas_fases"},
     "monolito": {"duas_fases", *(arquivo.stem for arquivo in RAIZ.glob("monolito/*.py"))},
     "microsservicos/saga": {"saga"},
-    "microsservicos/mensageria": {"saga", "mensageria", "pika"},
-    "microsservicos": {"saga", "mensageria", "principal"},
-    "microsservicos/lancador": {"saga", "mensageria", "lancador"},
-    ".": {"saga", "lancador"},
+    "microsservicos/bastidores": {"saga", "bastidores"},
+    "microsservicos/mensageria": {"saga", "bastidores", "mensageria", "pika"},
+    "microsservicos": {"saga", "bastidores", "mensageria", "principal"},
+    "microsservicos/lancador": {"saga", "bastidores", "mensageria", "lancador"},
+    ".": {"saga", "bastidores", "lancador"},
 }
 ARQUIVOS = [*RAIZ.glob("monolito/**/*.py"), *RAIZ.glob("microsservicos/**/*.py")]
 PASTAS = [".", *sorted({arquivo.parent.relative_to(RAIZ).as_posix() for arquivo in ARQUIVOS})]

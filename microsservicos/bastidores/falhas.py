@@ -1,6 +1,6 @@
 """O que --falha e --passo põem entre um serviço e a fila dele.
 
-Sem essas opções, o serviço usa a fila diretamente, e você pode pular este arquivo.
+Sem essas opções, o serviço usa a fila diretamente.
 
 Um serviço recebe, grava, publica e dá o ack. Os três momentos de --falha ficam entre esses quatro
 passos, e a morte é de verdade.
@@ -10,11 +10,11 @@ Leia lado a lado com monolito/duas_fases/rede.py.
 
 from typing import NamedTuple
 
+from bastidores.com_o_lancador import ENTER
+from bastidores.tela import Tela
 from comum.terminal import abreviar, dizer, morrer
-from saga.com_o_lancador import ENTER
 from saga.coreografia import Evento
 from saga.servico import FilaDeEventos, Servico
-from saga.tela import Tela
 
 
 class Interferencia(NamedTuple):

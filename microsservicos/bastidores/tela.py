@@ -1,10 +1,13 @@
-"""Os momentos em que um serviço pode escrever na tela. Você pode pular este arquivo."""
+"""Os momentos em que um serviço pode escrever na tela."""
 
 from saga.coreografia import Evento
 
 
 class Tela:
-    """Não mostra nada. principal.py escolhe uma subclasse, a de diario.py ou a de diagrama.py."""
+    """Não mostra nada.
+
+    microsservicos/principal.py escolhe uma subclasse, a de diario.py ou a de diagrama.py.
+    """
 
     def mostrar_chegada(self, eventos: list[Evento]) -> None:
         """É chamado quando o serviço recebe um lote, antes de qualquer função rodar."""

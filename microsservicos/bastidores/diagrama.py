@@ -1,9 +1,9 @@
-"""O desenho da saga, na tela do lançador. Este arquivo só desenha, e você pode pular."""
+"""O desenho da saga, na tela do lançador. Este arquivo só desenha."""
 
+from bastidores.tela import Tela
 from comum.raias import Passo, Raias, Tipo, passo_de_queda
 from comum.terminal import POUCOS, dizer
 from saga.coreografia import EVENTOS, SERVICOS, Evento
-from saga.tela import Tela
 
 RAIAS = Raias(SERVICOS)
 

@@ -1,4 +1,4 @@
-"""Como o lançador, orquestracao.py, conversa com os programas que ele inicia. Você pode pular.
+"""Como o lançador, orquestracao.py, conversa com os programas que ele inicia.
 
 O lançador repassa os Enters pela entrada padrão de cada programa. A opção --passo também usa essa
 entrada, mesmo quando o serviço roda no seu próprio terminal.
@@ -7,11 +7,13 @@ entrada, mesmo quando o serviço roda no seu próprio terminal.
 import os
 import threading
 
-from comum.terminal import ler_linhas, variavel
+from bastidores.teclado import ler_linhas
+from comum.terminal import variavel
 
 DO_LANCADOR = bool(variavel("DO_LANCADOR"))  # se foi orquestracao.py que iniciou este programa
 ENTER = threading.Event()  # depois de `ouvir_entrada`, é marcado a cada Enter
-# rabbitmq.py escreve uma destas frases quando o RabbitMQ responde, e o lançador espera por elas.
+# microsservicos/rabbitmq.py escreve uma destas frases quando o RabbitMQ responde, e o lançador
+# espera por elas.
 LIGOU_UM_RABBITMQ = "rabbitmq: pronto"
 ACHOU_UM_RABBITMQ = "rabbitmq: usando o que responde"
 

@@ -1,6 +1,6 @@
-"""A tela de um serviço no seu próprio terminal. Este arquivo só escreve, e você pode pular.
+"""A tela de um serviço no seu próprio terminal. Este arquivo só escreve.
 
-As linhas numeradas são os passos de `processar_lote`, em servico.py:
+As linhas numeradas são os passos de `processar_lote`, em saga/servico.py:
 
     p-1   1 recebe  ◄── estoque.reservado, de Estoque
     p-1   2 grava    ●  cobrar()
@@ -12,10 +12,10 @@ from collections import Counter
 from collections.abc import Mapping
 from functools import partial
 
+from bastidores.tela import Tela
 from comum.terminal import POUCOS, abreviar, dizer
 from saga.coreografia import EVENTOS, Evento
 from saga.servico import Tratador
-from saga.tela import Tela
 
 ACK = "4 ack         para a fila apagar o que chegou no passo 1"
 QUEDAS = {  # para cada momento de --falha, o passo que não veio

@@ -1,4 +1,4 @@
-"""O que só existe numa sala, em que cada serviço roda num computador. Você pode pular.
+"""O que só existe numa sala, em que cada serviço roda num computador.
 
 A variável LOJA dá o mesmo nome de loja às pastas de todos os computadores. Cada pasta lembra que
 ganhou o nome assim, então continua sendo da sala para quem chega a ela só com --dados.

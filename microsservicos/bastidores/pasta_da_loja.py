@@ -1,4 +1,4 @@
-"""A pasta de dados da saga, com o nome da loja e os bancos dos serviços. Você pode pular.
+"""A pasta de dados da saga, com o nome da loja e os bancos dos serviços.
 
 O nome da loja, como loja-3f9c1a, vai no exchange e nas filas. Ele nasce com a pasta e é apagado
 junto com os bancos, para que os bancos novos não recebam os eventos antigos.
@@ -10,10 +10,10 @@ from collections.abc import Mapping
 from contextlib import closing
 from pathlib import Path
 
+from bastidores import sala
 from comum.banco import Banco
 from comum.pasta import Pasta
 from comum.terminal import sair_com_erro
-from saga import sala
 from saga.coreografia import SERVICOS
 from saga.servico import RESPOSTAS, Tratador
 from saga.validacao import conferir_servico
