@@ -13,12 +13,14 @@ from comum.terminal import MORTO
 from mensageria.broker_privado import porta_livre
 from programas import LANCADOR, MONOLITO, PEDIDOS, PRAZO, esperar, exigir_nesta_ordem
 
+EXPERIMENTOS = "tests/aula/EXPERIMENTOS.md"
 COM_COMANDOS = [
     "README.md",
     "monolito/README.md",
     "microsservicos/README.md",
     "tests/aula/README.md",
     "tests/exercicios/README.md",
+    EXPERIMENTOS,
 ]
 INSTALACAO = "microsservicos/INSTALACAO.md"
 DOCUMENTOS = [*COM_COMANDOS, INSTALACAO, ".github/CONTRIBUTING.md", ".gabarito/respostas.md"]
@@ -200,9 +202,9 @@ def test_os_comandos_rodam_e_mostram_o_que_o_documento_diz(isolada, documento):
     ],
     ids=["2pc", "saga"],
 )
-def test_o_bloco_da_disputa_de_cada_loja_termina_como_o_readme_diz(maquina, programa, trechos):
-    blocos = BLOCO.findall((RAIZ / "README.md").read_text("utf-8"))
+def test_o_bloco_da_disputa_de_cada_loja_termina_como_o_texto_diz(maquina, programa, trechos):
+    blocos = BLOCO.findall((RAIZ / EXPERIMENTOS).read_text("utf-8"))
     (bloco,) = [comandos for comandos, _ in blocos if f"{programa} --cenario disputa" in comandos]
     maquina.copiar_projeto()
-    Leitor(maquina).digitar_bloco(bloco * 2)  # na segunda vez, a loja já foi usada, como no README
+    Leitor(maquina).digitar_bloco(bloco * 2)  # na segunda vez, a loja já foi usada, como no texto
     exigir_nesta_ordem(maquina.programas[-1].tela, *trechos)
