@@ -69,7 +69,7 @@ def dizer_o_que_gravou(ids: list[str], so_gravar: bool) -> None:
     """
     if ids and not DO_LANCADOR:
         gravados = ", ".join(ids) if len(ids) <= POUCOS else f"{len(ids)} pedidos"
-        lembrete = ". Só um Pedidos com esta pasta de dados vai publicar" if so_gravar else ""
+        lembrete = ". Quem publica é o Pedidos desta pasta de dados" if so_gravar else ""
         dizer(f"pedidos: gravei {gravados}{lembrete}")
 
 

@@ -74,7 +74,7 @@ class FilaComFalhas:
 
     def _esperar_enter(self, evento: Evento) -> None:
         if evento.causa_repetida:
-            aviso = f"{evento.causa_repetida} veio de novo, e a resposta é a mesma"
+            aviso = f"{evento.causa_repetida} veio de novo. Enter repete a resposta"
         else:
             aviso = f"{evento.id} está gravado. Enter publica"
         ENTER.clear()  # um Enter antigo não conta para este passo

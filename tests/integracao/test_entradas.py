@@ -65,7 +65,7 @@ def test_um_id_repetido_e_ignorado_com_um_aviso(maquina, porta, loja):
 )
 def test_so_gravar_diz_o_que_gravou_e_quem_publica(maquina, opcoes, gravados):
     (linha,) = maquina.rodar(f"{GRAVAR} {opcoes}").splitlines()
-    lembrete = "Só um Pedidos com esta pasta de dados vai publicar"
+    lembrete = "Quem publica é o Pedidos desta pasta de dados"
     assert linha == f"pedidos: gravei {gravados}. {lembrete}"
 
 

@@ -296,6 +296,14 @@ def test_com_passo_o_trabalho_vem_antes_da_espera_e_o_ack_so_no_fim(pagamentos, 
     ]
 
 
+@pytest.mark.parametrize("id", ["p-1", "p-10-3f9c"])
+def test_com_passo_um_evento_repetido_tambem_pede_o_enter(pagamentos, tela, monkeypatch, id):
+    monkeypatch.setattr("bastidores.falhas.ENTER", Mock())
+    tratar(pagamentos, evento(id=id))
+    tratar(pagamentos, reentregue(evento(id=id)), passo=True)
+    assert tela()[-3] == f"pagamentos: {id}:estoque.reservado veio de novo. Enter repete a resposta"
+
+
 # --- as funções de um aluno ---
 
 
