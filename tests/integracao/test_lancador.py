@@ -232,15 +232,16 @@ def test_sem_nada_pendente_os_quatro_dizem_que_estao_ouvindo(ocioso):
 
 @pytest.mark.so_linux
 @pytest.mark.parametrize(
-    "programa, conectou",
+    "programa, conectou, sinal",
     [
-        (ESTOQUE, "estoque: ouvindo"),
-        pytest.param(RABBITMQ, "rabbitmq: usando", marks=pytest.mark.longo),
+        (ESTOQUE, "estoque: ouvindo", "SIGKILL"),
+        (ESTOQUE, "estoque: ouvindo", "SIGTERM"),
+        pytest.param(RABBITMQ, "rabbitmq: usando", "SIGKILL", marks=pytest.mark.longo),
     ],
 )
-def test_quem_e_morto_de_fora_volta_e_diz_que_se_conectou(em_aula, programa, conectou):
+def test_quem_e_morto_de_fora_volta_e_diz_que_se_conectou(em_aula, programa, conectou, sinal):
     antes = em_aula.lancador.tela
-    os.kill(*em_aula.maquina.processos(programa), signal.SIGKILL)
+    os.kill(*em_aula.maquina.processos(programa), signal.Signals[sinal])
     em_aula.lancador.esperar_linha(conectou, vezes=antes.count(conectou) + 1)
     exigir_nesta_ordem(em_aula.lancador.tela.removeprefix(antes), "já volta", programa, conectou)
 
@@ -501,6 +502,21 @@ def test_uma_falha_nao_cai_sobre_um_pedido_antigo(maquina):
     maquina.rodar(GRAVAR)
     assert "--ate-concluir" in maquina.recusa(f"{LANCADOR} --falha pagamentos:antes-de-gravar")
     assert maquina.fins() == {"p-1": "pendente"}
+
+
+def test_uma_falha_sem_o_quando_e_aceita_mesmo_com_um_pedido_antigo(maquina):
+    maquina.rodar(GRAVAR)
+    maquina.iniciar(f"{LANCADOR} --falha envio", ate="envio está fora do ar")
+    assert maquina.fins() == {"p-1": "pendente", "p-2": "pendente"}
+
+
+def test_o_servico_que_voce_mata_antes_de_ele_cair_volta_sem_a_falha(maquina):
+    comando = f"{LANCADOR} --sem-pedido --falha envio:antes-de-gravar"
+    lancador = maquina.iniciar(comando, ate="Ctrl-C encerra tudo")
+    lancador.digitar("envio", ate="envio morreu")
+    lancador.digitar("envio", ate="servico_envio.py")
+    lancador.digitar("sucesso", ate="pedido.concluido|envio morreu")
+    assert maquina.vendas() == sucessos(1)
 
 
 RABBITMQ_SO_RESPONDE_DEPOIS_DE_PAGAMENTOS = """

@@ -94,6 +94,21 @@ def test_um_evento_que_ficou_sem_ack_volta_como_reentregue(maquina, canal):
     assert chegada.endswith("pagamento.aprovado, reentregue: faltou o ack")
 
 
+def test_quem_morre_entre_gravar_e_publicar_ainda_nao_deu_o_ack(maquina, canal):
+    envio = maquina.iniciar_servico("envio", "--passo")
+    nome = nome_da_loja(envio)
+    canal.basic_publish(nome, "pagamento.aprovado", CORPO)
+    envio.esperar_linha("está gravado")
+
+    # Um ack dado cedo demais poderia morrer com o serviço, e o teste passaria por sorte. A rejeição
+    # desta mensagem vai pelo mesmo canal, então só chega ao RabbitMQ depois de um ack desses.
+    canal.basic_publish(nome, "pagamento.aprovado", "isto não é um pedido")
+    esperar_mensagens(canal, f"{nome}.envio.mortas", 1)
+
+    envio.matar()
+    esperar_mensagens(canal, f"{nome}.envio", 1)
+
+
 def test_um_evento_publicado_duas_vezes_nao_e_reentregue(maquina, canal):
     envio = maquina.iniciar_servico("envio")
     for vez in 1, 2:

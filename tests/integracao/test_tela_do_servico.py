@@ -253,6 +253,13 @@ def test_um_lote_maior_conta_as_linhas_iguais_e_separa_os_eventos_repetidos(paga
     ]
 
 
+def test_sob_o_lancador_um_lote_de_oito_tem_uma_seta_para_cada_evento(pagamentos, tela):
+    fila = fila_com(pagamentos, *reservados(8))
+    fila.tela = Diagrama("pagamentos")
+    pagamentos.processar_lote(fila)
+    assert [linha[:3] for linha in tela()] == [f"p-{n}" for n in range(1, 9)]
+
+
 def test_sob_o_lancador_um_lote_maior_tem_uma_seta_de_cada_tipo(pagamentos, tela):
     fila = fila_com(pagamentos, *reservados(8), evento("envio.recusado", motivo=CEP))
     fila.tela = Diagrama("pagamentos")
@@ -279,6 +286,12 @@ def test_a_queda_diz_que_passo_nao_veio(pagamentos, tela, monkeypatch, quando, u
     with pytest.raises(SystemExit):
         tratar(pagamentos, evento(), falha=quando)
     assert tela() == [*UMA_VENDA[: ultimo_passo + 1], f"p-1     cai      ×  {queda}"]
+
+
+def test_a_falha_tambem_atinge_um_evento_reentregue_que_nunca_foi_tratado(pagamentos, monkeypatch):
+    monkeypatch.setattr("bastidores.falhas.morrer", sys.exit)
+    with pytest.raises(SystemExit):
+        tratar(pagamentos, reentregue(evento()), falha="antes-de-responder")
 
 
 def test_com_passo_o_trabalho_vem_antes_da_espera_e_o_ack_so_no_fim(pagamentos, tela, monkeypatch):
