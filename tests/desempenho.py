@@ -20,7 +20,8 @@ sys.path.insert(1, str(Path(__file__).resolve().parents[1] / "microsservicos"))
 from comum.opcoes import inteiro
 from comum.pasta import RAIZ
 from comum.pedido import CENARIOS, PedidoNovo, novo_pedido
-from comum.terminal import configurar_terminal, dizer, sair_com_erro, variavel
+from comum.terminal import configurar_terminal, sair_com_erro, variavel
+from limpeza import limpar_o_rabbitmq
 from mensageria.conexao import URL_PADRAO, ler_enderecos
 from principal import abrir_o_banco_de_pedidos
 from programas import (
@@ -63,25 +64,30 @@ def main() -> None:
     os.environ["LOJA"] = ""  # cada medida é uma loja nova
     temporaria = TemporaryDirectory(prefix="dados-", dir=RAIZ, ignore_cleanup_errors=True)
     with temporaria as pasta, Maquina(Path(pasta)) as maquina:
-        exigir_o_rabbitmq(maquina)
-        medir_a_espera(maquina, url_lenta)
-        if quantos:
-            medir_a_vazao(maquina, url, quantos)
+        rabbitmq = exigir_o_rabbitmq(maquina)
+        try:
+            medir_a_espera(maquina, url_lenta)
+            if quantos:
+                medir_a_vazao(maquina, url, quantos)
+        finally:
+            maquina.matar_todos()  # um serviço vivo declararia as filas de novo
+            limpar_o_rabbitmq(rabbitmq, maquina.pasta)
 
 
-def exigir_o_rabbitmq(maquina: Maquina) -> None:
-    """Inicia rabbitmq.py. Se ele não acha nem liga um, encerra este programa com o motivo dele."""
+def exigir_o_rabbitmq(maquina: Maquina) -> Programa:
+    """Inicia e devolve rabbitmq.py. Se ele não acha nem liga um, encerra com o motivo dele."""
     rabbitmq = maquina.iniciar(RABBITMQ)
     desfechos = f"{RABBITMQ_RESPONDEU}|esperando"
     esperar(lambda: rabbitmq.linhas_com(desfechos) or rabbitmq.poll(), "o RabbitMQ")
     if not rabbitmq.linhas_com(RABBITMQ_RESPONDEU):
         sair_com_erro(rabbitmq.tela.splitlines()[-1])
+    return rabbitmq
 
 
 def medir_a_espera(maquina: Maquina, url_lenta: str) -> None:
     """Mostra quanto os CLIENTES esperam em cada caso e, ao lado, a conta que explica isso."""
-    dizer(f"{CLIENTES} clientes chegam juntos, e cada mensagem leva {LATENCIA} ms.")
-    dizer(f"{'da chegada ao fim do último pedido':>38}  pedidos × mensagens sob a trava × tempo")
+    mostrar(f"{CLIENTES} clientes chegam juntos, e cada mensagem leva {LATENCIA} ms.")
+    mostrar(f"{'da chegada ao fim do último pedido':>38}  pedidos × mensagens sob a trava × tempo")
     opcoes = f"--simultaneos {CLIENTES} --latencia {LATENCIA}"
     # A trava dura do SIM de Estoque ao confirmar que chega a ele.
     for caso, programa, pedidos, pela_mesma_trava, mensagens in [
@@ -92,22 +98,22 @@ def medir_a_espera(maquina: Maquina, url_lenta: str) -> None:
         segundos = medir_2pc(maquina, f"{programa} {opcoes}", pedidos)
         total = com_virgula(pela_mesma_trava * mensagens * LATENCIA / 1000)
         conta = f"{pela_mesma_trava:2} × {mensagens:2} × {LATENCIA} ms = {total} s"
-        dizer(f"  2PC  {caso:24}{com_virgula(segundos):>5} s  {conta}")
+        mostrar(f"  2PC  {caso:24}{com_virgula(segundos):>5} s  {conta}")
     for caso, pedidos in [("o mesmo produto", MESMO_PRODUTO), ("cada um o seu", CADA_UM_O_SEU)]:
         segundos = medir_saga(maquina, pedidos, url_lenta)
-        dizer(f"  saga {caso:24}{com_virgula(segundos):>5} s  nenhuma mensagem sob uma trava")
+        mostrar(f"  saga {caso:24}{com_virgula(segundos):>5} s  nenhuma mensagem sob uma trava")
     gravacoes, uma = CLIENTES * GRAVACOES, medir_o_disco(maquina.pasta)
     conta = f"{com_virgula(uma * 1000)} ms = {com_virgula(gravacoes * uma)} s"
-    dizer(f"O 2PC também espera este disco: {gravacoes} gravações forçadas × {conta}.")
-    dizer("A saga trabalha em lotes, e os pedidos de um lote dividem uma gravação.")
+    mostrar(f"O 2PC também espera este disco: {gravacoes} gravações forçadas × {conta}.")
+    mostrar("A saga trabalha em lotes, e os pedidos de um lote dividem uma gravação.")
 
 
 def medir_a_vazao(maquina: Maquina, url: str, quantos: int) -> None:
     """Mostra quantos pedidos do cenário sucesso cada loja conclui por segundo."""
     pedidos = [novo_pedido(*CENARIOS["sucesso"][0])] * quantos
-    dizer(f"{quantos} pedidos, sem atraso (o 2PC faz um de cada vez, e a saga, em lotes):")
-    dizer(f"  2PC  {quantos / medir_2pc(maquina, MONOLITO, pedidos):6.0f} pedidos por segundo")
-    dizer(f"  saga {quantos / medir_saga(maquina, pedidos, url):6.0f} pedidos por segundo")
+    mostrar(f"{quantos} pedidos, sem atraso (o 2PC faz um de cada vez, e a saga, em lotes):")
+    mostrar(f"  2PC  {quantos / medir_2pc(maquina, MONOLITO, pedidos):6.0f} pedidos por segundo")
+    mostrar(f"  saga {quantos / medir_saga(maquina, pedidos, url):6.0f} pedidos por segundo")
 
 
 def atrasar(url: str) -> str:
@@ -188,6 +194,11 @@ def conferir(maquina: Maquina, programa: Programa, loja: str, pedidos: int) -> N
     fins = list(maquina.fins(loja).values())
     if not programa.linhas_com("término: tudo certo") or fins != ["concluido"] * pedidos:
         sys.exit("o veredito falhou ou nem todos os pedidos foram concluídos, então não há medida")
+
+
+def mostrar(linha: str) -> None:
+    """Escreve a linha na hora. Com `dizer`, um pipe fechado mataria o programa antes da limpeza."""
+    print(linha, flush=True)
 
 
 def com_virgula(numero: float) -> str:

@@ -132,10 +132,14 @@ class Maquina:
         return self
 
     def __exit__(self, *_: object) -> None:
-        for programa in reversed(self.programas):
-            programa.matar()
+        self.matar_todos()
 
     # --- os programas ---
+
+    def matar_todos(self) -> None:
+        """Mata os programas que ainda rodam, do último ao primeiro."""
+        for programa in reversed(self.programas):
+            programa.matar()
 
     def executar(self, *argumentos: str) -> Programa:
         """Inicia qualquer programa, na pasta do projeto."""
@@ -150,11 +154,15 @@ class Maquina:
             programa.esperar_linha(ate)
         return programa
 
-    def iniciar_num_terminal(self, comando: str) -> Programa:
-        """Como `iniciar`, mas o programa lê e escreve num pseudoterminal. Só no Linux."""
+    def executar_num_terminal(self, *argumentos: str) -> Programa:
+        """Como `executar`, mas o programa lê e escreve num pseudoterminal. Só no Linux."""
         codigo = "import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))"
-        argumentos = [sys.executable, *shlex.split(comando), "--dados", str(self.dados)]
         return self.executar(sys.executable, "-c", codigo, *argumentos)
+
+    def iniciar_num_terminal(self, comando: str) -> Programa:
+        """Como `iniciar`, mas num pseudoterminal. Só no Linux."""
+        argumentos = [*shlex.split(comando), "--dados", str(self.dados)]
+        return self.executar_num_terminal(sys.executable, *argumentos)
 
     def terminar(self, programa: Programa, status: int = 0, entrada: str = "") -> str:
         """Digita a entrada, espera o programa terminar com este status e devolve a tela."""
@@ -240,7 +248,8 @@ class Maquina:
         """Passa a usar uma cópia do projeto, que o teste pode alterar."""
         if self.projeto == RAIZ:
             self.projeto = self.pasta / "projeto"
-            de_fora = shutil.ignore_patterns("dados*", "*venv", ".git", ".*cache", "__pycache__")
+            do_aluno = "dados*", "*.db*", "tela *"  # limpeza.py acharia ali o nome da loja dele
+            de_fora = shutil.ignore_patterns(*do_aluno, "*venv", ".git", ".*cache", "__pycache__")
             shutil.copytree(RAIZ, self.projeto, ignore=de_fora)
 
     def editar(self, arquivo: str, antes: str, depois: str) -> None:

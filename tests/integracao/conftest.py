@@ -27,9 +27,12 @@ def maquina(tmp_path: Path) -> Iterator[Maquina]:
 @pytest.fixture(scope="session")
 def rabbitmq(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     """Um RabbitMQ para todos os testes: o que responde em RABBITMQ_URL, ou um ligado agora."""
+    from limpeza import limpar_o_rabbitmq  # os testes do monolito rodam sem o pika
+
     with Maquina(tmp_path_factory.mktemp("rabbitmq")) as servidor:
-        servidor.iniciar(RABBITMQ, ate=RABBITMQ_RESPONDEU)
+        programa = servidor.iniciar(RABBITMQ, ate=RABBITMQ_RESPONDEU)
         yield
+        limpar_o_rabbitmq(programa, tmp_path_factory.getbasetemp())
 
 
 @pytest.fixture

@@ -10,12 +10,13 @@ import pytest
 from pika.spec import Basic
 
 from bastidores.tela import Tela
+from limpeza import apagar_filas
 from mensageria.conexao import URL_PADRAO, SemConexao, conectar, ler_enderecos
 from mensageria.fila import Fila
 from mensageria.recibos import Recibos
 from pedidos import criar
 from programas import compra, esperar
-from saga.coreografia import novo_evento
+from saga.coreografia import SERVICOS, novo_evento
 
 NINGUEM = "amqp://127.0.0.1:1/"
 
@@ -36,6 +37,7 @@ def fila_de(rabbitmq):
 
     with ExitStack() as conexoes:
         yield abrir
+    apagar_filas([nome], SERVICOS)  # esta loja não tem pasta nem tela em que deixar o nome
 
 
 def test_quem_morre_recebe_de_novo_so_o_que_estava_sem_ack(fila_de):

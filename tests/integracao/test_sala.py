@@ -100,7 +100,7 @@ def test_o_id_termina_com_uma_parte_sorteada(maquina, loja, com_loja):
 
 
 def test_uma_loja_com_cara_de_nome_sorteado_tambem_e_uma_sala(maquina):
-    for nome in "loja-3f9c1a", "":
+    for nome in f"loja-{os.urandom(3).hex()}", "":
         maquina.ambiente["LOJA"] = nome
         maquina.rodar(GRAVAR)
     assert list(maquina.fins())[-1].startswith("p-2-")
