@@ -10,6 +10,7 @@ WINDOWS = os.name == "nt"
 LARGURA = 79  # no Windows, uma linha de 80 colunas já quebra
 POUCOS = 8  # até aqui, a tela mostra cada pedido; acima disso, só diz quantos são
 MORTO = 137  # o status que o shell mostra depois de um `kill -9`
+SEM_LEITOR = 141  # o status de quem escreve num pipe que ninguém mais lê
 CORES = {"": "", "vermelho": "\033[1;31m", "verde": "\033[32m", "forte": "\033[1m"}
 
 
@@ -40,11 +41,18 @@ def tem_teclado() -> bool:
 
 
 def dizer(texto: str, cor: str = "", fim: str = "\n") -> None:
-    """Escreve o texto, numa das CORES se o terminal deixar. Uma trava (█) fica vermelha."""
+    """Escreve o texto, numa das CORES se o terminal deixar. Uma trava (█) fica vermelha.
+
+    Se ninguém mais lê a saída, como depois de um `| head`, o programa morre na hora, em silêncio e
+    com status 141. É uma morte como outra qualquer, e a próxima execução faz a recuperação.
+    """
     if num_terminal() and not variavel("NO_COLOR"):
         texto = texto.replace("█", f"{CORES['vermelho']}█\033[0m{CORES[cor]}")
         texto = f"{CORES[cor]}{texto}\033[0m"
-    print(texto + fim, end="", flush=True)  # numa escrita só, porque vários programas usam a tela
+    try:
+        print(texto + fim, end="", flush=True)  # numa escrita só, pois vários programas usam a tela
+    except BrokenPipeError:
+        os._exit(SEM_LEITOR)  # numa thread, o `sys.exit` só encerraria a thread
 
 
 def perguntar(texto: str, cor: str = "") -> str:

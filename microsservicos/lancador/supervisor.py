@@ -45,6 +45,7 @@ class Supervisor:
         self.relatorio = apoio.Relatorio(pasta)
         self.bancos_em_uso = pasta.bancos_em_uso(apoio.ESQUEMAS)
 
+        self.comecou_com_teclado = tem_teclado()  # depois que o terminal fecha, não dá para saber
         self.digitado: SimpleQueue[str] = SimpleQueue()
         self.rabbitmq_respondeu = False
         self.quem_achou_um_ligado: Popen[bytes] | None = None  # um processo de rabbitmq.py
@@ -65,8 +66,11 @@ class Supervisor:
             ler_linhas(self.digitado.put, self._ao_acabar_a_entrada)
 
     def _ao_acabar_a_entrada(self) -> None:
-        """Um Ctrl-D encerra tudo. Sem teclado, só --passo fica sem ter como continuar."""
-        if self.opcoes.passo or tem_teclado():
+        """Um Ctrl-D encerra tudo, e fechar o terminal também.
+
+        Sem teclado, o lançador continua, a não ser com --passo, que precisa dos Enters.
+        """
+        if self.opcoes.passo or self.comecou_com_teclado:
             self.parar = True
 
     # --- a espera pelo RabbitMQ ---
