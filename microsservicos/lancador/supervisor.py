@@ -66,10 +66,7 @@ class Supervisor:
             ler_linhas(self.digitado.put, self._ao_acabar_a_entrada)
 
     def _ao_acabar_a_entrada(self) -> None:
-        """Um Ctrl-D encerra tudo, e fechar o terminal também.
-
-        Sem teclado, o lançador continua, a não ser com --passo, que precisa dos Enters.
-        """
+        """Um Ctrl-D encerra tudo. Sem teclado, só --passo fica sem ter como continuar."""
         if self.opcoes.passo or self.comecou_com_teclado:
             self.parar = True
 
@@ -196,7 +193,8 @@ class Supervisor:
         """Diz se é hora de encerrar. Com --ate-concluir, basta não haver pedidos pendentes."""
         if self.opcoes.ate_concluir and not apoio.ha_pendentes(self.pasta):
             self.parar = True  # um pedido que chegar depois não muda mais a resposta
-        return self.parar
+        terminal_fechou = self.comecou_com_teclado and not tem_teclado()
+        return self.parar or terminal_fechou
 
     def anotar_o_ctrl_c(self) -> None:
         """Um Ctrl-C é o fim normal, a não ser com --ate-concluir, que deveria terminar sozinho."""

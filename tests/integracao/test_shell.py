@@ -4,6 +4,7 @@ import os
 import re
 import shlex
 import signal
+import socket
 import sys
 from contextlib import suppress
 
@@ -166,6 +167,16 @@ def test_o_lancador_em_segundo_plano_acaba_junto_com_o_terminal(maquina, shell, 
     sair_e_fechar_o_terminal(maquina, shell)
     esperar_o_fim_da_loja(maquina)
     assert maquina.vendas() == sucessos(1)
+
+
+@pytest.mark.longo
+def test_com_ate_concluir_ele_nota_sem_ler_o_teclado_que_o_terminal_fechou(maquina, shell):
+    with socket.create_server(("127.0.0.1", 0)) as mudo:  # sem um RabbitMQ, o pedido não anda
+        shell.digitar(f"export RABBITMQ_URL=amqp://127.0.0.1:{mudo.getsockname()[1]}/")
+        shell.digitar(f"{python(maquina, LANCADOR)} --ate-concluir &", ate="rabbitmq.py")
+        sair_e_fechar_o_terminal(maquina, shell)
+        esperar_o_fim_da_loja(maquina)
+    assert maquina.fins() == {"p-1": "pendente"}
 
 
 @pytest.mark.longo
