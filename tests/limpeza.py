@@ -21,16 +21,16 @@ NOME_SORTEADO = re.compile(r"\w+-[0-9a-f]{6}")
 
 
 def limpar_o_rabbitmq(rabbitmq: Programa, pasta: Path) -> None:
-    """Apaga as filas das lojas que rodaram nesta pasta, cujos programas já devem estar mortos.
+    """Apaga as filas das lojas que rodaram nesta pasta. Encerre antes os programas delas.
 
-    rabbitmq: o rabbitmq.py desta execução. Se foi ele que ligou o RabbitMQ, as filas somem com ele.
+    rabbitmq: o rabbitmq.py desta execução. Se ele ligou o próprio RabbitMQ, não há o que apagar.
     """
     if ACHOU_UM_RABBITMQ in rabbitmq.tela:
         apagar_filas(_lojas(pasta), _servicos(pasta))
 
 
 def apagar_filas(lojas: Iterable[str], servicos: Iterable[str]) -> None:
-    """Apaga as duas filas de cada serviço em cada loja, se existem. Os exchanges somem com elas.
+    """Apaga as duas filas de cada serviço em cada loja, se existirem. Os exchanges somem junto.
 
     Levanta SemConexao se ninguém responde em RABBITMQ_URL.
     """

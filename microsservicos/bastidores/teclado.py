@@ -1,8 +1,8 @@
 """Lê o que você digita enquanto o programa trabalha.
 
 O sistema suspende (com o sinal SIGTTIN) um programa que lê o terminal em segundo plano, como depois
-de um `&`. Nós ignoramos esse sinal, então a leitura só falha (com o erro EIO), e tentamos de novo
-até o `fg` devolver o teclado ao programa.
+de um `&`. Nós ignoramos esse sinal, então o programa continua rodando, e a leitura, que falha com o
+erro EIO, é repetida até o `fg` devolver o teclado.
 """
 
 import errno
