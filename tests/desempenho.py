@@ -17,6 +17,7 @@ from urllib.parse import urlsplit
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[1] / "microsservicos"))
 
+from bastidores.com_o_lancador import ACHOU_UM_RABBITMQ
 from comum.opcoes import inteiro
 from comum.pasta import RAIZ
 from comum.pedido import CENARIOS, PedidoNovo, novo_pedido
@@ -71,7 +72,8 @@ def main() -> None:
                 medir_a_vazao(maquina, url, quantos)
         finally:
             maquina.matar_todos()  # um serviço vivo declararia as filas de novo
-            limpar_o_rabbitmq(rabbitmq, maquina.pasta)
+            if ACHOU_UM_RABBITMQ in rabbitmq.tela:  # senão, o RabbitMQ era nosso e morreu junto
+                limpar_o_rabbitmq(maquina.pasta)
 
 
 def exigir_o_rabbitmq(maquina: Maquina) -> Programa:

@@ -1,4 +1,4 @@
-"""Apaga as filas que os testes ou o benchmark criaram num RabbitMQ que já estava ligado.
+"""Apaga as filas que os testes ou o benchmark criaram no RabbitMQ.
 
 O AMQP não tem como listar as filas, e o mesmo RabbitMQ pode ter as de um aluno. Por isso só
 apagamos as das lojas cujo nome ficou na pasta temporária desta execução.
@@ -9,24 +9,20 @@ from collections.abc import Iterable
 from itertools import product
 from pathlib import Path
 
-from bastidores.com_o_lancador import ACHOU_UM_RABBITMQ
 from bastidores.pasta_da_loja import ARQUIVO_DO_NOME, nome_gravado
 from comum.pasta import Pasta
 from mensageria.conexao import conectar, ler_enderecos
-from programas import LANCADOR, Programa
+from programas import LANCADOR
 from saga.coreografia import SERVICOS
 
 NOME_NA_TELA = re.compile(r"(?:ouvindo a fila|a sua fila, como) ([\w-]+)\.")
 NOME_SORTEADO = re.compile(r"\w+-[0-9a-f]{6}")
 
 
-def limpar_o_rabbitmq(rabbitmq: Programa, pasta: Path) -> None:
-    """Apaga as filas das lojas que rodaram nesta pasta. Encerre antes os programas delas.
-
-    rabbitmq: o rabbitmq.py desta execução. Se ele ligou o próprio RabbitMQ, não há o que apagar.
-    """
-    if ACHOU_UM_RABBITMQ in rabbitmq.tela:
-        apagar_filas(_lojas(pasta), _servicos(pasta))
+def limpar_o_rabbitmq(pasta: Path) -> None:
+    """Apaga as filas das lojas que rodaram nesta pasta. Encerre antes os programas delas."""
+    if lojas := _lojas(pasta):
+        apagar_filas(lojas, _servicos(pasta))
 
 
 def apagar_filas(lojas: Iterable[str], servicos: Iterable[str]) -> None:

@@ -25,14 +25,34 @@ def maquina(tmp_path: Path) -> Iterator[Maquina]:
 
 
 @pytest.fixture(scope="session")
-def rabbitmq(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+def rabbitmq_ligado(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     """Um RabbitMQ para todos os testes: o que responde em RABBITMQ_URL, ou um ligado agora."""
+    with Maquina(tmp_path_factory.mktemp("rabbitmq")) as servidor:
+        servidor.iniciar(RABBITMQ, ate=RABBITMQ_RESPONDEU)
+        yield
+
+
+@pytest.fixture(scope="module", autouse=True)
+def pastas_antigas(tmp_path_factory: pytest.TempPathFactory) -> set[Path]:
+    """As pastas temporárias que já existiam antes do primeiro teste de um arquivo."""
+    return set(tmp_path_factory.getbasetemp().iterdir())
+
+
+@pytest.fixture(scope="module")
+def rabbitmq(
+    rabbitmq_ligado: None, pastas_antigas: set[Path], tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[None]:
+    """É o que um teste pede para usar o RabbitMQ. Apaga as filas no fim de cada arquivo de testes.
+
+    Não dá para esperar o fim de todos. Com o limite comum de 1024 arquivos abertos, o RabbitMQ 3.10
+    deixa de aceitar conexões quando chega a umas 300 filas.
+    """
     from limpeza import limpar_o_rabbitmq  # os testes do monolito rodam sem o pika
 
-    with Maquina(tmp_path_factory.mktemp("rabbitmq")) as servidor:
-        programa = servidor.iniciar(RABBITMQ, ate=RABBITMQ_RESPONDEU)
-        yield
-        limpar_o_rabbitmq(programa, tmp_path_factory.getbasetemp())
+    yield
+    for pasta in set(tmp_path_factory.getbasetemp().iterdir()) - pastas_antigas:
+        if not pasta.is_symlink():  # o pytest cria também atalhos para as mesmas pastas
+            limpar_o_rabbitmq(pasta)
 
 
 @pytest.fixture

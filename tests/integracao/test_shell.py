@@ -120,6 +120,7 @@ def test_com_head_o_benchmark_nao_deixa_o_rabbitmq_nem_a_pasta(isolada):
 # --- em segundo plano ---
 
 
+@pytest.mark.longo
 def test_sob_o_nohup_o_pedido_termina_e_kill_int_da_o_veredito(maquina, shell, lancador):
     saida = maquina.pasta / "nohup.out"
     shell.digitar(f"nohup {lancador} &")
