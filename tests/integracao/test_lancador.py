@@ -506,7 +506,7 @@ def test_uma_falha_nao_cai_sobre_um_pedido_antigo(maquina):
 
 def test_uma_falha_sem_o_quando_e_aceita_mesmo_com_um_pedido_antigo(maquina):
     maquina.rodar(GRAVAR)
-    maquina.iniciar(f"{LANCADOR} --falha envio", ate="envio está fora do ar")
+    maquina.iniciar(f"{LANCADOR} --falha envio", ate="p-2 .*pagamento.aprovado")
     assert maquina.fins() == {"p-1": "pendente", "p-2": "pendente"}
 
 
