@@ -72,18 +72,17 @@ def anotar_as_filas(maquina):
     return arquivo
 
 
-def longo(id, *valores):
-    return pytest.param(*valores, id=id, marks=pytest.mark.longo)
-
-
+@pytest.mark.longo
 @pytest.mark.parametrize(
     "comando, status, numa_sala",
     [
         pytest.param(f"{PYTEST}test_que_falha.py", 1, False, id="teste-que-falha"),
-        longo("aluno-numa-sala", f"{PYTEST}test_que_falha.py", 1, True),
-        longo("mensageria", f"{PYTEST}test_mensageria.py -k persistente", 0, False),
-        longo("quinto-servico", f"{PYTEST}test_curso.py -m longo -k na_loja[fidelidade]", 0, False),
-        longo("benchmark", "tests/desempenho.py", 0, False),
+        pytest.param(f"{PYTEST}test_que_falha.py", 1, True, id="aluno-numa-sala"),
+        pytest.param(f"{PYTEST}test_mensageria.py -k persistente", 0, False, id="mensageria"),
+        pytest.param(
+            f"{PYTEST}test_curso.py -m longo -k na_loja[fidelidade]", 0, False, id="quinto-servico"
+        ),
+        pytest.param("tests/desempenho.py", 0, False, id="benchmark"),
     ],
 )
 def test_so_as_filas_desta_execucao_sao_apagadas(maquina, conexao, fila_do_aluno, comando, status):

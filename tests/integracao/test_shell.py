@@ -131,6 +131,7 @@ def test_sob_o_nohup_o_pedido_termina_e_kill_int_da_o_veredito(maquina, shell, l
     assert tela.endswith("tudo certo\n") and "Traceback" not in tela
 
 
+@pytest.mark.longo
 def test_em_segundo_plano_o_lancador_trabalha_e_obedece_depois_do_fg(maquina, shell, lancador):
     shell.digitar(f"{lancador} &", ate="pedido.concluido")
     shell.digitar("fg", ate=LANCADOR)  # o bash repete o comando
