@@ -11,16 +11,29 @@ import pytest
 from comum.pasta import RAIZ
 from comum.terminal import MORTO
 from mensageria.broker_privado import porta_livre
-from programas import LANCADOR, MONOLITO, PEDIDOS, PRAZO, esperar, exigir_nesta_ordem
+from programas import (
+    LANCADOR,
+    MONOLITO,
+    PAGAMENTOS,
+    PEDIDOS,
+    PRAZO,
+    RABBITMQ,
+    RABBITMQ_RESPONDEU,
+    esperar,
+    exigir_nesta_ordem,
+)
 
+PLANO = "tests/aula/README.md"
 EXPERIMENTOS = "tests/aula/EXPERIMENTOS.md"
+LABORATORIO = "tests/aula/LABORATORIO.md"
 COM_COMANDOS = [
     "README.md",
     "monolito/README.md",
     "microsservicos/README.md",
-    "tests/aula/README.md",
+    PLANO,
     "tests/exercicios/README.md",
     EXPERIMENTOS,
+    LABORATORIO,
 ]
 INSTALACAO = "microsservicos/INSTALACAO.md"
 DOCUMENTOS = [*COM_COMANDOS, INSTALACAO, ".github/CONTRIBUTING.md", ".gabarito/respostas.md"]
@@ -30,7 +43,10 @@ SEM_CODIGO = re.compile(r'^ *(#.*|"""[\s\S]*?""")?\n', re.M)  # um trecho pode p
 OPCAO = re.compile(r"--\w[\w-]*")
 PYTHON = re.compile(r"\bpython3? ")  # antes vêm as variáveis do comando, e depois, os argumentos
 INSTALAR = "sh microsservicos/instalar.sh && .venv/bin/"  # .ci/run é quem roda o instalador
-NUMA_SALA = "### Uma loja em quatro computadores"  # daqui em diante, é com test_laboratorio.py
+NUMA_SALA = "## Uma loja em quatro computadores"  # daqui em diante, é com test_laboratorio.py
+AULA_3 = "## Um serviço em cada terminal"  # daqui em diante, é com os dois últimos testes
+COM_DEFEITO = "## Uma compensação com defeito"
+DIGITAR_ATE = {PLANO: AULA_3, LABORATORIO: NUMA_SALA}
 
 
 def ancoras(arquivo):
@@ -97,35 +113,39 @@ class Leitor:
     """Digita os blocos de um documento, na ordem, numa cópia do projeto."""
 
     def __init__(self, maquina):
+        maquina.copiar_projeto()
+        maquina.dados = maquina.projeto / "dados"  # os comandos dos documentos não têm --dados
         self.maquina = maquina
         self.rodando = []  # os programas da saga, que só terminam com um Ctrl-C
         self.lancador = None
 
-    def digitar_bloco(self, comandos):
+    def digitar_bloco(self, comandos, deve_falhar=False):
         """Digita cada linha. Antes de iniciar a saga outra vez, encerra a anterior."""
         if re.search(f"{LANCADOR}|microsservicos/", comandos):
             self.encerrar_a_saga()
         for linha in comandos.splitlines():
             if PYTHON.search(linha):
-                self.rodar(linha.removeprefix(INSTALAR))
+                self.rodar(linha.removeprefix(INSTALAR), deve_falhar)
             else:
                 self.digitar_no_lancador(linha)
 
-    def rodar(self, linha):
+    def rodar(self, linha, deve_falhar):
         """Roda um comando até o fim ou, se é um que fica rodando, só o inicia."""
         variaveis, argumentos = PYTHON.split(linha)
         variaveis = variaveis.replace(":5673/", f":{porta_livre()}/")  # a 5673 pode estar em uso
         comando = ["env", *variaveis.split(), sys.executable, *argumentos.split()]
         programa = self.maquina.executar(*comando)
         da_saga = re.search(f"{LANCADOR}|microsservicos/", linha)
-        if da_saga and not re.search("limpar|concluir", linha):
+        if RABBITMQ in linha:  # fica no terminal dele até o fim do teste
+            programa.esperar_linha(RABBITMQ_RESPONDEU)
+        elif da_saga and not re.search("limpar|concluir", linha):
             self.rodando.append(programa)
             if LANCADOR in linha:
                 self.lancador = programa
                 parou = "morreu|fora do ar" if "--falha" in linha else "● pedido"
                 programa.esperar_linha(parou)
         else:
-            status = MORTO if "--cair-em" in linha else 1 if "exercicios" in linha else 0
+            status = MORTO if "--cair-em" in linha else 1 if deve_falhar else 0
             self.maquina.terminar(programa, status, entrada="\n" * 20)
 
     def digitar_no_lancador(self, palavra):
@@ -150,17 +170,29 @@ class Leitor:
 
     def seguir(self, texto):
         """Digita todos os blocos `sh` e confere o bloco `text` que vem abaixo de cada um."""
-        for comandos, saida in BLOCO.findall(texto):
+        blocos = BLOCO.findall(texto)
+        assert blocos
+        for comandos, saida in blocos:
             if comandos.endswith("-m pytest\n"):  # são estes mesmos testes
                 continue
             anteriores = len(self.maquina.programas)
-            self.digitar_bloco(comandos)
+            deve_falhar = "exercicios" in comandos or "FALHA" in saida
+            self.digitar_bloco(comandos, deve_falhar)
             self.desta_vez = self.maquina.programas[anteriores:] + self.rodando
             for esperado in saida.splitlines():
                 self.procurar(esperado)
             if PEDIDOS in comandos:  # o leitor só segue quando vê o fim do pedido, em outra tela
                 self.maquina.esperar_fim()
         self.encerrar_a_saga()
+        for programa in self.maquina.programas:
+            assert "Traceback" not in programa.tela
+
+
+def ler_trecho(documento, de="", ate=""):
+    """Devolve o texto entre dois títulos, que precisam existir. "" é o começo ou o fim do texto."""
+    texto = (RAIZ / documento).read_text("utf-8")
+    fim = texto.index(ate) if ate else len(texto)
+    return texto[texto.index(de) : fim]
 
 
 def como_blocos(paragrafo):
@@ -181,14 +213,11 @@ def com_ensaio(texto):
 @pytest.mark.so_linux
 @pytest.mark.parametrize("documento", COM_COMANDOS)
 def test_os_comandos_rodam_e_mostram_o_que_o_documento_diz(isolada, documento):
-    isolada.copiar_projeto()
-    isolada.dados = isolada.projeto / "dados"  # os comandos dos documentos não têm --dados
-    isolada.iniciar("microsservicos/rabbitmq.py", ate="pronto")  # como o que o Debian deixa ligado
-    texto, _, _ = (RAIZ / documento).read_text("utf-8").partition(NUMA_SALA)
+    isolada.iniciar(RABBITMQ, ate="pronto")  # como o que o Debian deixa ligado
+    texto = ler_trecho(documento, ate=DIGITAR_ATE.get(documento, ""))
     if documento == "monolito/README.md":
         texto = com_ensaio(texto)
     Leitor(isolada).seguir(NA_PROSA.sub(como_blocos, texto))
-    assert not [programa.tela for programa in isolada.programas if "Traceback" in programa.tela]
 
 
 @pytest.mark.longo
@@ -205,6 +234,32 @@ def test_os_comandos_rodam_e_mostram_o_que_o_documento_diz(isolada, documento):
 def test_o_bloco_da_disputa_de_cada_loja_termina_como_o_texto_diz(maquina, programa, trechos):
     blocos = BLOCO.findall((RAIZ / EXPERIMENTOS).read_text("utf-8"))
     (bloco,) = [comandos for comandos, _ in blocos if f"{programa} --cenario disputa" in comandos]
-    maquina.copiar_projeto()
     Leitor(maquina).digitar_bloco(bloco * 2)  # na segunda vez, a loja já foi usada, como no texto
     exigir_nesta_ordem(maquina.programas[-1].tela, *trechos)
+
+
+@pytest.mark.longo
+@pytest.mark.so_linux
+def test_na_aula_3_o_ultimo_grava_de_cada_terminal_e_o_que_o_plano_diz(isolada):
+    texto = ler_trecho(PLANO, de=AULA_3, ate=COM_DEFEITO)
+    # Sem a prosa e a tabela, as quatro linhas ficam logo abaixo dos quatro comandos.
+    so_os_blocos = "".join(re.findall(r"^```\w+\n.*?^```\n", texto, re.M | re.S))
+    Leitor(isolada).seguir(so_os_blocos)
+
+    _, saida = BLOCO.findall(so_os_blocos)[-1]
+    de_envio_a_pedidos = reversed(isolada.programas[-4:])
+    ultimas = [servico.linhas_com("2 grava")[-1] for servico in de_envio_a_pedidos]
+    assert ultimas == saida.splitlines()
+
+
+@pytest.mark.longo
+@pytest.mark.so_linux
+@pytest.mark.usefixtures("rabbitmq")
+def test_na_aula_3_o_estorno_sem_o_update_da_a_falha_que_o_plano_diz(maquina):
+    update = 'banco.execute("UPDATE clientes SET saldo = saldo + ?'
+    maquina.editar(PAGAMENTOS, update, f"# {update}")
+    Leitor(maquina).seguir(ler_trecho(PLANO, de=COM_DEFEITO))
+
+    lancador = maquina.programas[0]
+    assert lancador.returncode == 1
+    exigir_nesta_ordem(lancador.tela, "cobrou e estornou", "dinheiro FALHA")

@@ -1,4 +1,4 @@
-"""O experimento "Uma loja em quatro computadores", digitado como está no plano de aula.
+"""O experimento "Uma loja em quatro computadores", digitado como está em LABORATORIO.md.
 
 Cada computador é uma cópia do projeto, e uma tampa fechada é um processo parado.
 """
@@ -18,8 +18,8 @@ from saga.coreografia import SERVICOS
 
 pytestmark = [pytest.mark.longo, pytest.mark.so_linux]
 
-PLANO = (RAIZ / "tests/aula/README.md").read_text("utf-8")
-EXPERIMENTO = PLANO.partition("### Uma loja em quatro computadores")[2]
+LABORATORIO = (RAIZ / "tests/aula/LABORATORIO.md").read_text("utf-8")
+_, EXPERIMENTO = LABORATORIO.split("## Uma loja em quatro computadores")
 
 
 class Sala:
@@ -48,7 +48,7 @@ class Sala:
         programa.wait()
 
     def procurar(self, quem, linha):
-        """Espera esta linha do plano aparecer na tela de um computador."""
+        """Espera esta linha do experimento aparecer na tela de um computador."""
         esperar(lambda: self.telas[quem].linhas_como(linha), linha)
 
     def conferir(self, *nomes):
