@@ -27,7 +27,14 @@ SERVIDORES = (
 
 # A entrada padrão é um pipe que só este programa segura. Quando ele morre, o `read` termina. O nó
 # morre com `kill -9` porque levaria uns 6 segundos para sair sozinho.
+#
+# Com o limite comum de 1024 arquivos abertos, só cabem 33 lojas no RabbitMQ 3.10. O `ulimit` sobe
+# esse limite (-S) para 10240 ou, se o sistema não deixa, até o teto (-H). Não pedimos logo o teto
+# porque ele pode ser enorme, e o Erlang reserva memória conforme o limite.
 SCRIPT_DO_NO = """
+if [ "$(ulimit -Sn)" -lt 10240 ]; then
+    ulimit -Sn 10240 || ulimit -Sn "$(ulimit -Hn)"
+fi 2>/dev/null
 pasta=$(mktemp -d) && cd "$pasta" || exit
 export HOME="$pasta" RABBITMQ_MNESIA_BASE="$pasta/filas" RABBITMQ_LOG_BASE="$pasta"
 export RABBITMQ_CONFIG_FILE="$pasta/rabbitmq.conf" RABBITMQ_ENABLED_PLUGINS_FILE="$pasta/plugins"

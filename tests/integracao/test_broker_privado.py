@@ -4,6 +4,7 @@ import os
 import re
 import signal
 import socket
+import sys
 from contextlib import suppress
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -63,6 +64,35 @@ def test_os_servicos_esperam_um_rabbitmq_que_dorme(isolada):
     os.kill(no, signal.SIGCONT)
     isolada.esperar_fim()
     assert isolada.vendas() == sucessos(1)
+
+
+# --- o limite de arquivos abertos, de que depende quantas lojas cabem no nó ---
+
+
+def limites_de_arquivos(pid):
+    """Devolve quantos arquivos o processo pode abrir (soft limit) e o teto disso (hard limit)."""
+    tabela = Path(f"/proc/{pid}/limits").read_text("ascii")
+    limite, teto = re.search(r"Max open files +(\d+) +(\d+)", tabela).groups()
+    return int(limite), int(teto)
+
+
+@pytest.mark.parametrize(
+    "limite, teto, esperado",
+    [
+        pytest.param(1024, 12000, 10240, id="sobe"),
+        pytest.param(1024, 2048, 2048, id="sobe-so-ate-o-teto"),
+        pytest.param(11000, 12000, 11000, id="nunca-desce"),
+    ],
+)
+def test_o_no_ajusta_em_silencio_o_limite_de_arquivos_abertos(isolada, limite, teto, esperado):
+    _, teto_daqui = limites_de_arquivos(os.getpid())
+    if teto_daqui < teto:
+        pytest.skip(f"este sistema não deixa abrir {teto} arquivos")
+    rabbitmq = isolada.executar("prlimit", f"--nofile={limite}:{teto}", sys.executable, RABBITMQ)
+    rabbitmq.esperar_linha("rabbitmq: pronto")
+    (no,) = isolada.processos("beam.smp")
+    assert limites_de_arquivos(no) == (esperado, teto)
+    assert "ulimit" not in rabbitmq.tela
 
 
 # --- o RabbitMQ de outro é desligado, e o lançador liga o dele ---
