@@ -8,6 +8,7 @@ import json
 import threading
 import time
 from collections import deque
+from itertools import cycle
 
 from pika import BasicProperties, Connection
 from pika.adapters.thread_safe_connection import Channel
@@ -19,7 +20,7 @@ from mensageria.conexao import SemConexao, erro_do_pika_vira_sem_conexao
 from mensageria.recibos import Recibos
 from mensageria.registro import registrar_o_banco
 from mensageria.topologia import declarar
-from saga.coreografia import EVENTOS, Evento
+from saga.coreografia import EVENTOS, SERVICOS, Evento
 from saga.validacao import conferir_corpo
 
 LOTE = 500  # quantos eventos, no máximo, um serviço trata de uma vez
@@ -48,6 +49,9 @@ class Fila:
         self.entregues: deque[Evento] = deque()
         self.chegou_algum = threading.Event()
         self.hora_de_conferir = 0.0  # quando `esperar` pode conferir a conexão outra vez
+        self.filas_dos_outros = cycle(  # depois da última, volta à primeira
+            f"{nome_da_loja}.{outro}" for outro in SERVICOS if outro != nome_do_servico
+        )
         self.canal = conexao.channel()
         declarar(self.canal, nome_da_loja)
         registrar_o_banco(self.canal, nome_da_loja, nome_do_servico, id_do_banco)
@@ -127,6 +131,14 @@ class Fila:
 
     @erro_do_pika_vira_sem_conexao()
     def _conferir_conexao(self) -> None:
-        """Levanta SemConexao se a conexão caiu, se a fila sumiu ou se ninguém mais a ouve."""
+        """Levanta SemConexao se a conexão caiu, se a fila sumiu ou se ninguém mais a ouve.
+
+        Pedidos confere também as filas dos outros, uma a cada chamada, porque a de um serviço
+        parado pode expirar com um evento dentro. Se uma sumiu, ele reconecta e, como em toda
+        conexão, declara as filas e publica de novo os pedidos pendentes.
+        """
+        # Com passive=True, o RabbitMQ não cria a fila, e responde com um erro se ela não existe.
         if not self.canal.queue_declare(self.nome, passive=True).method.consumer_count:
             raise SemConexao("ele esqueceu que este serviço ouvia a fila")
+        if self.nome_do_servico == "pedidos":
+            self.canal.queue_declare(next(self.filas_dos_outros), passive=True)

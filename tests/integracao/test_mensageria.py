@@ -111,6 +111,14 @@ def test_um_servico_que_o_rabbitmq_esqueceu_percebe(fila_de):
         esperar(lambda: estoque.esperar(segundos=0), "o erro")
 
 
+@pytest.mark.parametrize("parado", SERVICOS[1:])
+def test_pedidos_percebe_que_sumiu_a_fila_de_qualquer_outro_servico(fila_de, parado):
+    pedidos = fila_de("pedidos")
+    pedidos.canal.queue_delete(f"{pedidos.exchange}.{parado}")
+    with pytest.raises(SemConexao, match=f"NOT_FOUND.*{parado}"):
+        esperar(lambda: pedidos.esperar(segundos=0), "o erro")
+
+
 def test_uma_fila_vazia_espera_o_tempo_que_o_servico_pede(fila_de):
     fila = fila_de("estoque")
     fila.chegou_algum = Mock()

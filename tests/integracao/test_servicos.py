@@ -165,13 +165,24 @@ def test_duas_copias_de_cada_servico_dividem_os_mesmos_bancos(maquina):
     assert maquina.vendas() == sucessos(300)
 
 
-def test_se_as_filas_somem_o_pedido_termina_assim_mesmo(maquina, canal):
+def test_se_a_fila_de_pedidos_some_o_pedido_termina_assim_mesmo(maquina, canal):
     pedidos, *_ = maquina.iniciar_servicos("pedidos", "estoque", "pagamentos")
     nome = nome_da_loja(pedidos)
     maquina.rodar(GRAVAR)
     esperar_mensagens(canal, f"{nome}.envio", 1)
-    for servico in "envio", "pedidos":
-        canal.queue_delete(f"{nome}.{servico}")
+    canal.queue_purge(f"{nome}.envio")  # se a apagássemos, Pedidos notaria sem conferir a dele
+    canal.queue_delete(f"{nome}.pedidos")
+    maquina.iniciar_servico("envio")
+    maquina.esperar_fim()
+    assert maquina.vendas() == sucessos(1)
+
+
+def test_se_a_fila_de_um_servico_parado_some_o_pedido_termina_assim_mesmo(maquina, canal):
+    pedidos, _, pagamentos = maquina.iniciar_servicos("pedidos", "estoque", "pagamentos")
+    maquina.rodar(GRAVAR)
+    pagamentos.esperar_linha("4 ack")  # Ana pagou, e o evento está na fila de Envio
+    canal.queue_delete(f"{nome_da_loja(pedidos)}.envio")  # é o que acontece quando ela expira
+    pedidos.esperar_linha("ouvindo a fila", vezes=2)
     maquina.iniciar_servico("envio")
     maquina.esperar_fim()
     assert maquina.vendas() == sucessos(1)
