@@ -22,6 +22,10 @@ FORMATO_DA_URL = r"""(?ix) amqps?://
 NINGUEM_RESPONDE = "ninguém responde"
 SEM_MEMORIA = "ele está com pouca memória ou pouco espaço em disco"
 DEMOROU = "a resposta não chegou a tempo"
+OUTRAS_OPCOES = """\
+  As filas (ou o exchange) foram criadas com outras opções. Encerre os
+  programas e desfaça a mudança, ou recomece com o --limpar de orquestracao.py,
+  que apaga os pedidos. Numa sala, em vez do --limpar, use outra LOJA."""
 MOTIVOS: dict[type[BaseException], str] = {  # só os casos previsíveis numa aula
     ConnectionRefusedError: NINGUEM_RESPONDE,
     socket.gaierror: "não achei uma máquina com esse nome. Confira RABBITMQ_URL",
@@ -96,6 +100,8 @@ def explicar(erro: BaseException) -> str:
     """Devolve o motivo de um erro em português ou, se é raro, nas palavras de quem o levantou."""
     if isinstance(erro, exceptions.ConnectionClosedByBroker) and erro.reply_code == 403:
         return "ele recusou o usuário ou a senha (ACCESS_REFUSED)"
+    if isinstance(erro, exceptions.ChannelClosedByBroker) and "inequivalent arg" in erro.reply_text:
+        return f"{legivel(erro.reply_text)}\n{OUTRAS_OPCOES}"
     if isinstance(erro, (exceptions.ConnectionClosedByBroker, exceptions.ChannelClosedByBroker)):
         return legivel(erro.reply_text)
     if isinstance(erro, OSError) and erro.errno in SEM_CAMINHO:

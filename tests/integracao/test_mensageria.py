@@ -7,15 +7,17 @@ from contextlib import ExitStack
 from unittest.mock import Mock
 
 import pytest
+from pika.exceptions import ChannelClosedByBroker
 from pika.spec import Basic
 
 from bastidores.tela import Tela
 from limpeza import apagar_filas
-from mensageria.conexao import URL_PADRAO, SemConexao, conectar, ler_enderecos
+from mensageria.conexao import URL_PADRAO, SemConexao, conectar, explicar, ler_enderecos
 from mensageria.fila import Fila
 from mensageria.recibos import Recibos
+from mensageria.topologia import OPCOES_DAS_FILAS
 from pedidos import criar
-from programas import compra, esperar
+from programas import cabe_na_tela, compra, esperar, exigir_nesta_ordem
 from saga.coreografia import SERVICOS, novo_evento
 
 NINGUEM = "amqp://127.0.0.1:1/"
@@ -76,6 +78,22 @@ def test_as_filas_sao_quorum_expiram_e_nao_desistem_de_um_evento(fila_de):
     # O RabbitMQ recusa quem declara de novo uma fila com outras opções.
     mortas = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": f"{pedidos.nome}.mortas"}
     assert pedidos.canal.queue_declare(pedidos.nome, durable=True, arguments=opcoes | mortas)
+
+
+def test_se_as_filas_existem_com_outras_opcoes_o_motivo_diz_o_que_fazer(fila_de, monkeypatch):
+    fila_de("estoque")
+    monkeypatch.setitem(OPCOES_DAS_FILAS, "x-expires", 60_000)
+    with pytest.raises(SemConexao, match="^PRECONDITION_FAILED - inequivalent arg") as recusa:
+        fila_de("estoque")
+    _, _, conselho = str(recusa.value).partition("\n")
+    exigir_nesta_ordem(conselho, "desfaça", "--limpar de orquestracao.py", "outra LOJA")
+    assert cabe_na_tela(conselho)
+
+
+def test_se_nem_uma_fila_nova_aceita_as_opcoes_o_motivo_nao_manda_limpar(canal):
+    with pytest.raises(ChannelClosedByBroker, match="PRECONDITION_FAILED") as recusa:
+        canal.queue_declare("teste-recusada", durable=True, arguments={"x-expires": -1})
+    assert explicar(recusa.value) == recusa.value.reply_text
 
 
 def test_um_evento_sem_fila_de_destino_nao_conta_como_publicado(fila_de):
