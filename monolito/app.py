@@ -59,6 +59,8 @@ def main() -> int:
     elif opcoes.limpar:
         pasta.limpar(ESQUEMAS, [LOG, EM_USO])
     else:
+        if opcoes.recuperar:
+            pasta.exigir_que_exista()  # senão, um nome errado viraria uma loja nova
         pedidos_novos = [] if opcoes.recuperar else ler_pedidos(opcoes)
         with closing(ocupar(pasta)):
             conferir_o_log(pasta)

@@ -36,6 +36,11 @@ class Pasta:
         dados = ["--dados", a_partir_da_raiz(self.dados)] if self.dados else []
         return " ".join(map(_entre_aspas, [python_digitado(), *palavras, *dados]))
 
+    def exigir_que_exista(self) -> None:
+        """Encerra o programa se a pasta de --dados não existe. Sem --dados, não exige nada."""
+        if self.dados and not self.dados.is_dir():
+            sair_com_erro(f"a pasta {self.dados} não existe")
+
     @contextmanager
     def explicar_erros(self, arquivo: Path) -> Iterator[None]:
         """Encerra o programa se, dentro do bloco, o arquivo está em uso ou não é um banco."""
@@ -75,8 +80,7 @@ class Pasta:
         Nenhum dado muda, mas o SQLite pode passar para o .db o que estava no -wal (checkpoint).
         Quem grava não impede a leitura. esperar: por um programa que quer o arquivo só para ele.
         """
-        if self.dados and not self.dados.is_dir():
-            sair_com_erro(f"a pasta {self.dados} não existe")
+        self.exigir_que_exista()
         with ExitStack() as abertos:
             yield {
                 nome: abertos.enter_context(closing(self._ler_banco(nome, sql, esperar)))

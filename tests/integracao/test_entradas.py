@@ -3,6 +3,7 @@
 import json
 import re
 import sqlite3
+import sys
 from contextlib import closing
 
 import pytest
@@ -176,6 +177,17 @@ def test_o_traceback_do_centro_da_saga_rodado_sozinho_diz_o_que_rodar(maquina):
 def test_quem_so_mostra_nao_cria_a_pasta(maquina, comando):
     assert "não existe" in maquina.recusa(comando)
     assert not maquina.dados.exists()
+
+
+def test_recuperar_nao_cria_a_pasta_de_um_dados_digitado_errado(maquina):
+    assert maquina.recusa(f"{MONOLITO} --recuperar") == f"a pasta {maquina.dados} não existe"
+    assert not maquina.dados.exists()
+
+
+def test_sem_dados_recuperar_funciona_num_projeto_recem_baixado(maquina):
+    maquina.copiar_projeto()
+    monolito = maquina.executar(sys.executable, MONOLITO, "--recuperar")
+    assert "nada em dúvida" in maquina.terminar(monolito)
 
 
 def test_uma_pasta_em_que_nao_se_grava_e_recusada(maquina):
