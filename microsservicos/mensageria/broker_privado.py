@@ -28,7 +28,7 @@ SERVIDORES = (
 # A entrada padrão é um pipe que só este programa segura. Quando ele morre, o `read` termina. O nó
 # morre com `kill -9` porque levaria uns 6 segundos para sair sozinho.
 #
-# Com o limite comum de 1024 arquivos abertos, só cabem 33 lojas no RabbitMQ 3.10. O `ulimit` sobe
+# Com o limite comum de 1024 arquivos abertos, não cabem 40 lojas no RabbitMQ 3.10. O `ulimit` sobe
 # esse limite (-S) para 10240 ou, se o sistema não deixa, até o teto (-H). Não pedimos logo o teto
 # porque ele pode ser enorme, e o Erlang reserva memória conforme o limite.
 SCRIPT_DO_NO = """

@@ -23,9 +23,9 @@ NINGUEM_RESPONDE = "ninguém responde"
 SEM_MEMORIA = "ele está com pouca memória ou pouco espaço em disco"
 DEMOROU = "a resposta não chegou a tempo"
 OUTRAS_OPCOES = """\
-  As filas (ou o exchange) foram criadas com outras opções. Encerre os
-  programas e desfaça a mudança, ou recomece com o --limpar de orquestracao.py,
-  que apaga os pedidos. Numa sala, em vez do --limpar, use outra LOJA."""
+  As filas ou o exchange foram criados com outras opções. Encerre os programas.
+  Depois, desfaça a mudança ou recomece com o --limpar de orquestracao.py, que
+  apaga os pedidos. Numa sala, em vez do --limpar, use outra LOJA."""
 MOTIVOS: dict[type[BaseException], str] = {  # só os casos previsíveis numa aula
     ConnectionRefusedError: NINGUEM_RESPONDE,
     socket.gaierror: "não achei uma máquina com esse nome. Confira RABBITMQ_URL",

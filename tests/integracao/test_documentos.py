@@ -44,7 +44,7 @@ OPCAO = re.compile(r"--\w[\w-]*")
 PYTHON = re.compile(r"\bpython3? ")  # antes vêm as variáveis do comando, e depois, os argumentos
 INSTALAR = "sh microsservicos/instalar.sh && .venv/bin/"  # .ci/run é quem roda o instalador
 NUMA_SALA = "## Uma loja em quatro computadores"  # daqui em diante, é com test_laboratorio.py
-AULA_3 = "## Um serviço em cada terminal"  # daqui em diante, é com os dois últimos testes
+AULA_3 = "## Um serviço em cada terminal"  # daqui em diante, é com os test_na_aula_3_*
 COM_DEFEITO = "## Uma compensação com defeito"
 DIGITAR_ATE = {PLANO: AULA_3, LABORATORIO: NUMA_SALA}
 

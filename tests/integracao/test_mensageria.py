@@ -90,7 +90,7 @@ def test_se_as_filas_existem_com_outras_opcoes_o_motivo_diz_o_que_fazer(fila_de,
     assert cabe_na_tela(conselho)
 
 
-def test_se_nem_uma_fila_nova_aceita_as_opcoes_o_motivo_nao_manda_limpar(canal):
+def test_se_uma_fila_nova_recusa_as_opcoes_o_motivo_nao_manda_limpar(canal):
     with pytest.raises(ChannelClosedByBroker, match="PRECONDITION_FAILED") as recusa:
         canal.queue_declare("teste-recusada", durable=True, arguments={"x-expires": -1})
     assert explicar(recusa.value) == recusa.value.reply_text
