@@ -10,7 +10,9 @@ from pika import Connection, URLParameters, exceptions
 from pika.adapters.utils import connection_workflow as workflow
 from pika.exceptions import AMQPError
 
+from bastidores.com_o_lancador import DO_LANCADOR
 from comum.terminal import dizer, legivel, sair_com_erro, variavel
+from saga.coreografia import SERVICOS
 
 URL_PADRAO = "amqp://guest:guest@localhost:5672/"
 FORMATO_DA_URL = r"""(?ix) amqps?://
@@ -22,6 +24,9 @@ FORMATO_DA_URL = r"""(?ix) amqps?://
 NINGUEM_RESPONDE = "ninguém responde"
 SEM_MEMORIA = "ele está com pouca memória ou pouco espaço em disco"
 DEMOROU = "a resposta não chegou a tempo"
+COMO_LIGAR = """\
+  Se microsservicos/rabbitmq.py está ligando um, é só esperar.
+  Senão, inicie (ou reinicie) esse programa em outro terminal."""
 OUTRAS_OPCOES = """\
   As filas ou o exchange foram criados com outras opções. Encerre os programas.
   Depois, desfaça a mudança ou recomece com o --limpar de orquestracao.py, que
@@ -130,16 +135,22 @@ class Espera:
     def __init__(self, quem: str):
         self.quem = quem
         self.motivos_ditos: set[str] = set()
+        # O lançador já inicia rabbitmq.py. Com as variáveis, o RabbitMQ pode ser de outra pessoa.
+        outro_liga = DO_LANCADOR or variavel("RABBITMQ_URL") or variavel("LOJA")
+        self.dizer_como_ligar = quem in SERVICOS and not outro_liga
 
     def avisar(self, motivo: str) -> None:
-        """Escreve o motivo, se ele ainda não foi dito."""
+        """Escreve o motivo, se ele ainda não foi dito, e o que fazer se falta ligar o RabbitMQ."""
         if motivo not in self.motivos_ditos:
             dizer(f"{self.quem}: esperando o RabbitMQ: {motivo}")
+            if self.dizer_como_ligar and NINGUEM_RESPONDE in motivo:
+                dizer(COMO_LIGAR)
         self.motivos_ditos.add(motivo)
 
     @erro_do_pika_vira_sem_conexao()
     def vigiar(self, conexao: Connection) -> None:
-        """Passa a avisar também quando o RabbitMQ, sem memória, segura quem publica."""
+        """Recebe cada conexão nova. Avisa se o RabbitMQ, sem memória, segura quem publica."""
+        self.dizer_como_ligar = False  # se este RabbitMQ sumir, ele pode estar só reiniciando
         conexao.add_on_connection_blocked_callback(lambda *_: self.avisar(SEM_MEMORIA))
 
     def terminar(self) -> None:
