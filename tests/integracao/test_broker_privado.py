@@ -25,8 +25,11 @@ def test_o_no_usa_o_erlang_que_veio_com_ele(isolada):
 
 
 def test_o_no_morre_com_quem_o_ligou(isolada):
-    isolada.iniciar(RABBITMQ, ate="pronto").matar()
+    rabbitmq = isolada.iniciar(RABBITMQ, ate="pronto")
+    (configuracao,) = isolada.pasta.glob("*/rabbitmq.conf")  # a pasta do nó fica em TMPDIR
+    rabbitmq.matar()
     esperar(lambda: not isolada.processos(), "o fim do nó")
+    assert not configuracao.parent.exists()
 
 
 @pytest.fixture(scope="module")
