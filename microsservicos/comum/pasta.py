@@ -37,13 +37,17 @@ class Pasta:
         return " ".join(map(_entre_aspas, [python_digitado(), *palavras, *dados]))
 
     def exigir_que_exista(self) -> None:
-        """Encerra o programa se a pasta de --dados não existe. Sem --dados, não exige nada."""
-        if self.dados and not self.dados.is_dir():
-            sair_com_erro(f"a pasta {self.dados} não existe")
+        """Encerra o programa se a pasta de --dados não existe ou se não dá para chegar a ela.
+
+        Sem --dados, não exige nada.
+        """
+        with self.explicar_erros(self.caminho):
+            if self.dados and not (_existe(self.dados) and self.dados.is_dir()):
+                sair_com_erro(f"a pasta {self.dados} não existe")
 
     @contextmanager
     def explicar_erros(self, arquivo: Path) -> Iterator[None]:
-        """Encerra o programa se, dentro do bloco, o arquivo está em uso ou não é um banco."""
+        """Encerra o programa se, no bloco, o arquivo está em uso, inacessível ou danificado."""
         try:
             yield
         except (OSError, sqlite3.OperationalError) as erro:
@@ -90,7 +94,7 @@ class Pasta:
     def _ler_banco(self, nome: str, sql: str, esperar: bool) -> Banco:
         arquivo = self.caminho / f"{nome}.db"
         with self.explicar_erros(arquivo):
-            if arquivo.exists():
+            if _existe(arquivo):
                 banco = Banco(arquivo)
                 if esperar:
                     banco.insistir("PRAGMA user_version")
@@ -156,6 +160,15 @@ def executar_comandos(banco: Banco | sqlite3.Cursor, sql: str) -> None:
         raise
 
 
+def _existe(caminho: Path) -> bool:
+    """Levanta OSError se não dá para saber. Aí, o `Path.exists` do Python 3.14 só diria False."""
+    try:
+        caminho.stat()
+    except (FileNotFoundError, NotADirectoryError):
+        return False
+    return True
+
+
 def _versao(banco: Banco) -> int:
     """O resumo do SQL com que o banco foi criado, ou 0 se ele ainda está vazio."""
     return int(banco.execute("PRAGMA user_version").fetchone()[0])
@@ -163,7 +176,7 @@ def _versao(banco: Banco) -> int:
 
 def _em_uso(arquivo: Path) -> bool:
     """No modo WAL, o SQLite só dá um arquivo com exclusividade se ninguém mais o tem aberto."""
-    if not arquivo.exists():
+    if not os.path.exists(arquivo):  # também dá False se a pasta está inacessível
         return False
     try:
         with closing(Banco(arquivo)) as banco:

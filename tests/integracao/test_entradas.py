@@ -195,6 +195,33 @@ def test_uma_pasta_em_que_nao_se_grava_e_recusada(maquina):
     assert "--dados" in maquina.recusa(MONOLITO)
 
 
+@pytest.mark.so_linux
+@pytest.mark.parametrize(
+    "comando",
+    [
+        f"{MONOLITO} --recuperar",
+        f"{MONOLITO} --em-duvida",
+        f"{MONOLITO} --estado",
+        f"{MONOLITO} --limpar",
+        f"{LANCADOR} --estado",
+        f"{LANCADOR} --limpar",
+    ],
+)
+def test_uma_pasta_a_que_nao_se_chega_e_recusada(maquina, comando):
+    maquina.dados = maquina.pasta / ("a" * 300)  # a falta de permissão não barraria o root
+    exigir_nesta_ordem(maquina.recusa(comando), "não consigo usar", "outra pasta com --dados")
+
+
+@pytest.mark.so_linux
+@pytest.mark.parametrize("caminho", ["dados", "dados/monolito"])
+def test_uma_pasta_a_que_nao_se_chega_nao_passa_por_uma_que_falta(maquina, caminho):
+    maquina.dados = maquina.pasta / "dados"
+    atalho = maquina.pasta / caminho
+    atalho.parent.mkdir(exist_ok=True)
+    atalho.symlink_to(atalho)  # em qualquer Python, o `Path.exists` daria False
+    assert maquina.recusa(f"{MONOLITO} --estado").startswith("não consigo usar")
+
+
 @pytest.fixture
 def pasta(maquina):
     """A pasta do monolito, depois de um pedido."""
