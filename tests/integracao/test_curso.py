@@ -15,6 +15,7 @@ from programas import (
     ENVIO,
     LANCADOR,
     MONOLITO,
+    PAGAMENTOS,
     PRAZO,
     Maquina,
     cabe_na_tela,
@@ -224,6 +225,24 @@ def test_um_exercicio_falha_como_vem_e_diz_o_que_falta(maquina, exercicio):
 def test_um_exercicio_passa_com_o_gabarito(maquina, exercicio):
     aplicar_gabarito(maquina, exercicio)
     conferir(maquina, exercicio, status=0)
+
+
+@pytest.mark.longo
+@pytest.mark.parametrize(
+    "exercicio, arquivo, sinal",
+    [("minha_saga", PAGAMENTOS, "+"), ("minha_2pc", "monolito/pagamentos.py", "-")],
+    ids=["estornar", "cumprir"],
+)
+def test_uma_edicao_esquecida_na_loja_nao_e_culpa_de_um_arquivo_certo(
+    maquina, exercicio, arquivo, sinal
+):
+    aplicar_gabarito(maquina, exercicio)
+    update = f'banco.execute("UPDATE clientes SET saldo = saldo {sinal}'
+    maquina.editar(arquivo, update, f"# {update}")
+    tela = conferir(maquina, exercicio, status=1)
+    aviso = f"A loja dá errado mesmo sem {exercicio}.py. Desfaça as edições que fez nela."
+    exigir_nesta_ordem(tela, aviso, "dinheiro FALHA")
+    assert "dá errado nesta história" not in tela
 
 
 @pytest.mark.longo

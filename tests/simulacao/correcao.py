@@ -15,8 +15,10 @@ from unittest.mock import patch
 import pytest
 
 from comum.terminal import abreviar, legivel
+from simulacao import loja_2pc, loja_saga
+from simulacao.busca import Plano
 from simulacao.casos import DE_UM_PEDIDO, DUAS_DUVIDAS, TODOS, UM_VAI_E_OUTRO_VOLTA
-from simulacao.juiz import Historia, contraexemplo
+from simulacao.juiz import Historia, contraexemplo, tentar
 from simulacao.loja import Codigo, CodigoReprovado, LojaSimulada
 from simulacao.loja_2pc import Loja2PC
 from simulacao.loja_saga import LojaSaga
@@ -28,6 +30,7 @@ COM_DUAS_FALHAS = {
     Loja2PC: [*DE_UM_PEDIDO.values(), UM_VAI_E_OUTRO_VOLTA, DUAS_DUVIDAS],
     LojaSaga: [*DE_UM_PEDIDO.values()],
 }
+PROTOCOLO_DA_LOJA = {Loja2PC: loja_2pc.CODIGO_REAL, LojaSaga: loja_saga.CODIGO_REAL}
 MAX_PRINTS = 8  # as linhas que o código do aluno escreve e que aparecem antes da história
 SEGUROU = (
     "segurou a exceção e seguiu em frente. Deixe-a passar, sem dar o ack, para que a transação "
@@ -58,7 +61,7 @@ def em_uma_linha(onde: str) -> Iterator[None]:
 
 
 def corrigir(arquivo: Path, loja: type[Loja2PC | LojaSaga]) -> str:
-    """Devolve o que há de errado com o arquivo de um aluno, ou "". Mostra que a busca avança."""
+    """Devolve por que o arquivo de um aluno não passa, ou "". Mostra que a busca avança."""
     tela, tentadas = sys.stdout, count(1)
 
     def mostrar_que_avanca() -> None:
@@ -71,13 +74,25 @@ def corrigir(arquivo: Path, loja: type[Loja2PC | LojaSaga]) -> str:
             for max_falhas, casos in (1, TODOS), (2, COM_DUAS_FALHAS[loja]):
                 lojas = (loja(codigo, caso) for caso in casos)
                 if historia := contraexemplo(lojas, max_falhas, mostrar_que_avanca):
-                    relato = _contar_com_os_prints(historia, list(_causas(historia)))
-                    return f"{arquivo.name} dá errado nesta história:\n{relato}"
+                    return _dizer_quem_errou(arquivo, loja, historia)
     except SyntaxError as erro:
         return f"{arquivo.name}, linha {erro.lineno or 1}: {erro.msg}"
     except Exception as erro:  # o arquivo fechou um banco, por exemplo, ou apagou uma tabela
         return f"A simulação não consegue rodar {arquivo.name}.\n{type(erro).__name__}: {erro}"
     return ""
+
+
+def _dizer_quem_errou(arquivo: Path, loja: type[Loja2PC | LojaSaga], historia: Historia) -> str:
+    """Conta a história que reprovou o arquivo, a menos que a própria loja erre nesse caso.
+
+    Isso acontece com quem estragou uma função de propósito, como na aula 3, e não a consertou.
+    """
+    sem_o_arquivo = tentar(loja(PROTOCOLO_DA_LOJA[loja], historia.loja.caso), Plano())
+    if sem_o_arquivo.erro:
+        aviso = f"A loja dá errado mesmo sem {arquivo.name}. Desfaça as edições que fez nela."
+        return f"{aviso}\n{_contar_com_os_prints(sem_o_arquivo)}"
+    relato = _contar_com_os_prints(historia, list(_causas(historia)))
+    return f"{arquivo.name} dá errado nesta história:\n{relato}"
 
 
 def _causas(historia: Historia) -> Iterator[str]:

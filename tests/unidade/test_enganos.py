@@ -8,10 +8,12 @@ import pytest
 
 import alunos_2pc as no_2pc
 import alunos_saga as na_saga
+import pagamentos
 from comum.pasta import RAIZ
+from duas_fases import coordenador
 from duas_fases.rede import ParticipanteNaRede
 from programas import exigir_nesta_ordem
-from simulacao.correcao import corrigir
+from simulacao.correcao import COM_DUAS_FALHAS, corrigir
 from simulacao.loja_2pc import LogSimulado, Loja2PC
 from simulacao.loja_saga import FilaSimulada, LojaSaga, ServicoSimulado
 
@@ -158,6 +160,34 @@ def test_um_confirmar_que_a_morte_impediu_nao_e_desenhado(tmp_path):
 def test_um_arquivo_que_nao_tem_como_rodar_e_recusado_com_a_linha(tmp_path, texto, esperado):
     (tmp_path / "minha.py").write_text(texto, "utf-8")
     assert esperado in corrigir(tmp_path / "minha.py", Loja2PC)
+
+
+@pytest.mark.parametrize(
+    "modulo, funcao",
+    [
+        pytest.param(pagamentos, "prometer", id="a-loja-so-erra-em-outro-caso"),
+        pytest.param(coordenador, "recuperar", id="a-loja-so-erra-com-uma-falha"),
+    ],
+)
+def test_um_arquivo_errado_leva_a_culpa_se_a_loja_acerta_o_mesmo_caso_sem_falhas(
+    tmp_path, monkeypatch, modulo, funcao
+):
+    monkeypatch.setattr(modulo, funcao, lambda *_: None)
+    relato = corrigir_com(tmp_path, confirmar=no_2pc.abortar)  # erra já na compra que dá certo
+    assert relato.startswith("minha.py dá errado nesta história:\n")
+
+
+def test_se_a_loja_tambem_erra_a_historia_contada_e_a_dela(tmp_path, monkeypatch):
+    monkeypatch.setattr(pagamentos, "cumprir", lambda *_: None)
+    relato = corrigir_com(tmp_path, confirmar=no_2pc.abortar)
+    exigir_nesta_ordem(relato, "A loja dá errado mesmo sem minha.py", "─ confirmar ─", "FALHA")
+
+
+@pytest.mark.longo
+def test_um_arquivo_certo_passa_mesmo_com_o_coordenador_da_loja_errado(tmp_path, monkeypatch):
+    monkeypatch.setattr(coordenador, "conduzir", lambda *_: None)
+    monkeypatch.setitem(COM_DUAS_FALHAS, Loja2PC, [])  # só fariam o teste demorar
+    assert corrigir_com(tmp_path, decidir=no_2pc.decidir) == ""  # a solução certa, sem trocas
 
 
 @pytest.mark.parametrize("classe", [ParticipanteNaRede, LogSimulado, FilaSimulada, ServicoSimulado])
