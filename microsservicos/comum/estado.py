@@ -50,18 +50,24 @@ def pendentes(bancos: Bancos) -> list[str]:
 
 
 def estado_em_json(bancos: Bancos) -> str:
-    """Devolve o texto de --estado, igual nas duas lojas. Um banco que falta fica sem a chave."""
+    """Devolve o texto de --estado, igual nas duas lojas. Um banco que falta fica sem a chave.
+
+    Os saldos e o estoque vêm no fim, para continuarem na tela mesmo com muitos pedidos.
+    """
+    por_id = "ORDER BY length(pedido), pedido"  # p-2 vem antes de p-10
     tudo: dict[str, object] = {}
     if banco := bancos.get("pedidos"):
-        consulta = "SELECT pedido, estado, motivo, total FROM pedidos"
+        consulta = f"SELECT pedido, estado, motivo, total FROM pedidos {por_id}"
         tudo["pedidos"] = {
             id: {"estado": estado, "motivo": motivo, "total": total}
             for id, estado, motivo, total in banco.execute(consulta)
         }
-    if banco := bancos.get("estoque"):
-        tudo["produtos"] = dict(banco.execute("SELECT produto, quantidade FROM produtos"))
-    if banco := bancos.get("pagamentos"):
-        tudo["clientes"] = dict(banco.execute("SELECT cliente, saldo FROM clientes"))
     if banco := bancos.get("envio"):
-        tudo["envios"] = dict(banco.execute("SELECT pedido, situacao FROM envios"))
-    return json.dumps(tudo, sort_keys=True, indent=2, ensure_ascii=False)
+        tudo["envios"] = dict(banco.execute(f"SELECT pedido, situacao FROM envios {por_id}"))
+    if banco := bancos.get("pagamentos"):
+        consulta = "SELECT cliente, saldo FROM clientes ORDER BY cliente"
+        tudo["clientes"] = dict(banco.execute(consulta))
+    if banco := bancos.get("estoque"):
+        consulta = "SELECT produto, quantidade FROM produtos ORDER BY produto"
+        tudo["produtos"] = dict(banco.execute(consulta))
+    return json.dumps(tudo, indent=2, ensure_ascii=False)

@@ -1,5 +1,6 @@
 """A busca nos dois protocolos, e as mesmas histórias nas duas lojas, tudo na simulação."""
 
+import json
 import random
 from functools import partial
 from types import SimpleNamespace
@@ -64,6 +65,20 @@ def test_o_mesmo_pedido_deixa_as_duas_lojas_no_mesmo_estado(pedido, fim):
     assert [tentar(loja, Plano()).erro for loja in lojas] == ["", ""]
     assert situacao(lojas[0].bancos, "p-1") == fim
     assert estado_em_json(lojas[0].bancos) == estado_em_json(lojas[1].bancos)
+
+
+@nas_duas
+def test_o_estado_vai_dos_pedidos_ao_estoque_com_p2_antes_de_p10(criar_loja):
+    loja = criar_loja(Caso([compra(livro=1) | {"id": id} for id in ["p-10", "p-3", "p-2"]]))
+    loja.rodar(Plano())
+    loja.bancos["pagamentos"].execute("INSERT INTO clientes VALUES ('alice', 0, 0)")
+    estado = json.loads(estado_em_json(loja.bancos))
+    assert [(chave, list(nomes)) for chave, nomes in estado.items()] == [
+        ("pedidos", ["p-2", "p-3", "p-10"]),
+        ("envios", ["p-2", "p-3", "p-10"]),
+        ("clientes", ["alice", "ana", "bruno", "carla"]),
+        ("produtos", ["caneca", "livro", "notebook", "teclado"]),
+    ]
 
 
 @pytest.mark.parametrize("ponto, perdida", [(4, "a chamada"), (6, "a resposta")])
