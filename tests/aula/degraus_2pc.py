@@ -96,7 +96,7 @@ DEGRAUS = [
         "a decisão é gravada antes de alguém agir",
         decidir_no_log,
         ComPromessas,
-        licao="O log guarda a decisão, mas quem prometeu espera o coordenador voltar.",
+        licao="O log guarda a decisão, mas quem não a ouviu espera o coordenador voltar.",
         da_errado=False,
         morte=("coordenador", "confirmar em Envio"),
     ),

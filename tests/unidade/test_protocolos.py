@@ -20,7 +20,14 @@ from saga.caixa_de_saida import ServicoDePedidos
 from saga.servico import RESPOSTAS, Servico
 from simulacao import loja_2pc, loja_saga
 from simulacao.busca import Falha, Plano
-from simulacao.casos import DE_UM_PEDIDO, DOS_CENARIOS, SALDO_PARA_UM_SO, UM_VAI_E_OUTRO_VOLTA, Caso
+from simulacao.casos import (
+    DE_UM_PEDIDO,
+    DOS_CENARIOS,
+    SALDO_PARA_UM_SO,
+    SEM_ENTREGA,
+    UM_VAI_E_OUTRO_VOLTA,
+    Caso,
+)
 from simulacao.correcao import exigir_que_de_certo
 from simulacao.juiz import historias, tentar
 from simulacao.loja import Codigo
@@ -136,6 +143,14 @@ def test_quem_caiu_depois_do_sim_nao_obedece_a_um_abortar():
     loja = DO_2PC(DE_UM_PEDIDO["envio-recusado"], QuemCai("pagamentos", "depois-de-responder"))
     travas = [r.retrato.raias["pagamentos"].travas for r in narrar(loja) if r.desfecho]
     assert travas == [{"p-1": ["carla"]}, {}]
+
+
+def test_na_saga_o_estorno_espera_por_quem_caiu_depois_de_responder():
+    loja = DA_SAGA(DE_UM_PEDIDO["envio-recusado"], QuemCai("pagamentos", "depois-de-responder"))
+    na_queda, na_volta = [registro.retrato for registro in narrar(loja) if registro.desfecho]
+    assert "p-1:envio.recusado" in na_queda.raias["pagamentos"].fila
+    assert (na_queda.fins, na_queda.pagaram) == ({"p-1": "pendente"}, {"carla": 2500})
+    assert (na_volta.fins, na_volta.pagaram) == ({"p-1": SEM_ENTREGA}, {})
 
 
 @pytest.mark.parametrize("cenario", DE_UM_PEDIDO)
