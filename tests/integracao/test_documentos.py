@@ -24,6 +24,7 @@ from programas import (
 )
 
 PLANO = "tests/aula/README.md"
+PARES = "tests/aula/PARES.md"
 EXPERIMENTOS = "tests/aula/EXPERIMENTOS.md"
 LABORATORIO = "tests/aula/LABORATORIO.md"
 COM_COMANDOS = [
@@ -31,6 +32,7 @@ COM_COMANDOS = [
     "monolito/README.md",
     "microsservicos/README.md",
     PLANO,
+    PARES,
     "tests/exercicios/README.md",
     EXPERIMENTOS,
     LABORATORIO,
@@ -46,6 +48,7 @@ INSTALAR = "sh microsservicos/instalar.sh && .venv/bin/"  # .ci/run é quem roda
 NUMA_SALA = "## Uma loja em quatro computadores"  # daqui em diante, é com test_laboratorio.py
 AULA_3 = "## Um serviço em cada terminal"  # daqui em diante, é com os test_na_aula_3_*
 COM_DEFEITO = "## Uma compensação com defeito"
+SEM_O_DEFEITO = "No fim, **desfaça a edição**"
 DIGITAR_ATE = {PLANO: AULA_3, LABORATORIO: NUMA_SALA}
 
 
@@ -189,7 +192,7 @@ class Leitor:
 
 
 def ler_trecho(documento, de="", ate=""):
-    """Devolve o texto entre dois títulos, que precisam existir. "" é o começo ou o fim do texto."""
+    """Devolve o texto entre dois trechos, que precisam existir. "" é o começo ou o fim do texto."""
     texto = (RAIZ / documento).read_text("utf-8")
     fim = texto.index(ate) if ate else len(texto)
     return texto[texto.index(de) : fim]
@@ -254,12 +257,24 @@ def test_na_aula_3_o_ultimo_grava_de_cada_terminal_e_o_que_o_plano_diz(isolada):
 
 @pytest.mark.longo
 @pytest.mark.so_linux
+def test_na_aula_3_os_comandos_da_folha_mostram_o_que_o_plano_manda_procurar(maquina):
+    (procurados,) = re.findall(r"Procure `(.*?)` e `(.*?)`", ler_trecho(PLANO, de=AULA_3))
+    Leitor(maquina).seguir(ler_trecho(PARES))
+    exigir_nesta_ordem("".join(programa.tela for programa in maquina.programas), *procurados)
+
+
+@pytest.mark.longo
+@pytest.mark.so_linux
 @pytest.mark.usefixtures("rabbitmq")
 def test_na_aula_3_o_estorno_sem_o_update_da_a_falha_que_o_plano_diz(maquina):
     update = 'banco.execute("UPDATE clientes SET saldo = saldo + ?'
     maquina.editar(PAGAMENTOS, update, f"# {update}")
-    Leitor(maquina).seguir(ler_trecho(PLANO, de=COM_DEFEITO))
+    Leitor(maquina).seguir(ler_trecho(PLANO, de=COM_DEFEITO, ate=SEM_O_DEFEITO))
 
     lancador = maquina.programas[0]
     assert lancador.returncode == 1
     exigir_nesta_ordem(lancador.tela, "cobrou e estornou", "dinheiro FALHA")
+
+    maquina.editar(PAGAMENTOS, f"# {update}", update)
+    Leitor(maquina).seguir(ler_trecho(PLANO, de=SEM_O_DEFEITO))
+    assert (list(maquina.fins()), maquina.vendas()) == (["p-1"], (0, 0, 0))
