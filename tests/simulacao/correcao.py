@@ -7,6 +7,7 @@ import logging
 import sys
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, redirect_stderr, redirect_stdout
+from copy import deepcopy
 from itertools import count
 from pathlib import Path
 from types import ModuleType
@@ -72,9 +73,11 @@ def corrigir(arquivo: Path, loja: type[Loja2PC | LojaSaga]) -> str:
         codigo = carregar(arquivo, ast.parse(arquivo.read_bytes(), str(arquivo)))
         with _sem_pausas(), _guardar_os_prints():
             for max_falhas, casos in (1, TODOS), (2, COM_DUAS_FALHAS[loja]):
-                lojas = (loja(codigo, caso) for caso in casos)
-                if historia := contraexemplo(lojas, max_falhas, mostrar_que_avanca):
-                    return _dizer_quem_errou(arquivo, loja, historia)
+                # O aluno recebe uma cópia do caso, porque o código dele pode alterar os pedidos.
+                caso_de = {loja(codigo, deepcopy(caso)): caso for caso in casos}
+                if historia := contraexemplo(caso_de.keys(), max_falhas, mostrar_que_avanca):
+                    so_a_loja = loja(PROTOCOLO_DA_LOJA[loja], caso_de[historia.loja])
+                    return _dizer_quem_errou(arquivo, historia, so_a_loja)
     except SyntaxError as erro:
         return f"{arquivo.name}, linha {erro.lineno or 1}: {erro.msg}"
     except Exception as erro:  # o arquivo fechou um banco, por exemplo, ou apagou uma tabela
@@ -82,12 +85,13 @@ def corrigir(arquivo: Path, loja: type[Loja2PC | LojaSaga]) -> str:
     return ""
 
 
-def _dizer_quem_errou(arquivo: Path, loja: type[Loja2PC | LojaSaga], historia: Historia) -> str:
+def _dizer_quem_errou(arquivo: Path, historia: Historia, so_a_loja: LojaSimulada) -> str:
     """Conta a história que reprovou o arquivo, a menos que a própria loja erre nesse caso.
 
     Isso acontece com quem estragou uma função de propósito, como na aula 3, e não a consertou.
+    so_a_loja: tem o mesmo caso da história, com o protocolo da loja no lugar do arquivo.
     """
-    sem_o_arquivo = tentar(loja(PROTOCOLO_DA_LOJA[loja], historia.loja.caso), Plano())
+    sem_o_arquivo = tentar(so_a_loja, Plano())
     if sem_o_arquivo.erro:
         aviso = f"A loja dá errado mesmo sem {arquivo.name}. Desfaça as edições que fez nela."
         return f"{aviso}\n{_contar_com_os_prints(sem_o_arquivo)}"

@@ -68,6 +68,12 @@ def consultar_a_memoria(id, duvidas, log):
     return id in decididos
 
 
+def tirar_os_itens_do_pedido(pedido, participantes):
+    pedido["itens"].clear()
+    for participante in participantes:
+        participante.preparar(pedido)
+
+
 def confirmar_um_antes_do_log(id, participantes, log):
     participantes[1].confirmar(id)
     log.decidir(id)

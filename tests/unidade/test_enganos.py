@@ -64,6 +64,7 @@ ENGANOS = [
     engano("A história não termina", confirmar=no_2pc.confirmar_sem_parar),
     engano("se perde", "não responde ao preparar 3×", votar=no_2pc.contar_o_silencio_como_sim),
     engano("foi concluído, e Estoque não tem nada", votar=no_2pc.so_ouvir_o_ultimo_voto),
+    engano("minha.py dá errado", votar=no_2pc.tirar_os_itens_do_pedido),  # a culpa não é da loja
     engano("recebe o id", votar=no_2pc.passar_o_pedido_no_lugar_do_id),
     engano("--sem-recuperar", **INSISTE, decidiu=no_2pc.olhar_so_a_ultima_linha),
     engano(
