@@ -18,7 +18,7 @@ import pytest
 from comum.terminal import abreviar, legivel
 from simulacao import loja_2pc, loja_saga
 from simulacao.busca import Plano
-from simulacao.casos import DE_UM_PEDIDO, DUAS_DUVIDAS, TODOS, UM_VAI_E_OUTRO_VOLTA
+from simulacao.casos import DE_UM_PEDIDO, DUAS_DUVIDAS, TODOS, UM_VAI_E_OUTRO_VOLTA, Caso
 from simulacao.juiz import Historia, contraexemplo, tentar
 from simulacao.loja import Codigo, CodigoReprovado, LojaSimulada
 from simulacao.loja_2pc import Loja2PC
@@ -74,6 +74,7 @@ def corrigir(arquivo: Path, loja: type[Loja2PC | LojaSaga]) -> str:
         with _sem_pausas(), _guardar_os_prints():
             for max_falhas, casos in (1, TODOS), (2, COM_DUAS_FALHAS[loja]):
                 # O aluno recebe uma cópia do caso, porque o código dele pode alterar os pedidos.
+                caso_de: dict[LojaSimulada, Caso]
                 caso_de = {loja(codigo, deepcopy(caso)): caso for caso in casos}
                 if historia := contraexemplo(caso_de.keys(), max_falhas, mostrar_que_avanca):
                     so_a_loja = loja(PROTOCOLO_DA_LOJA[loja], caso_de[historia.loja])
