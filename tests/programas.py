@@ -26,6 +26,7 @@ PEDIDOS = "microsservicos/servico_pedidos.py"
 ESTOQUE = "microsservicos/servico_estoque.py"
 PAGAMENTOS = "microsservicos/servico_pagamentos.py"
 ENVIO = "microsservicos/servico_envio.py"
+COREOGRAFIA = "microsservicos/saga/coreografia.py"
 GRAVAR = f"{PEDIDOS} --so-gravar"
 RABBITMQ_RESPONDEU = f"{re.escape(LIGOU_UM_RABBITMQ)}|{re.escape(ACHOU_UM_RABBITMQ)}"
 PRAZO = 120  # segundos para cada condição; com folga, para que uma máquina lenta não falhe

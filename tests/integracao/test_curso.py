@@ -12,6 +12,7 @@ import pytest
 import degraus_2pc
 import degraus_saga
 from programas import (
+    COREOGRAFIA,
     ENVIO,
     LANCADOR,
     MONOLITO,
@@ -291,6 +292,11 @@ def errar_a_desistencia(maquina, trocas):
             id="cria-a-tabela-de-novo",
         ),
         pytest.param(
+            {"PRIMARY KEY);": "PRIMARY KEY)"},
+            ["servico_envio.py, em TABELAS", "termine o último comando com ponto e vírgula"],
+            id="esquece-o-ultimo-ponto-e-virgula",
+        ),
+        pytest.param(
             {"TEXT NOT NULL);": "TEXT NOT NULL); DROP TABLE IF EXISTS desistencias;"},
             ["Envio volta", "deveria ter ficado cancelado"],
             id="apaga-a-tabela-ao-iniciar",
@@ -299,6 +305,13 @@ def errar_a_desistencia(maquina, trocas):
 )
 def test_um_engano_num_servico_e_contado_como_foi(maquina, trocas, trechos):
     exigir_nesta_ordem(errar_a_desistencia(maquina, trocas), *trechos)
+
+
+@pytest.mark.longo
+def test_as_tabelas_podem_terminar_num_comentario(maquina):
+    aplicar_gabarito(maquina, "desistencia")
+    maquina.editar(ENVIO, "PRIMARY KEY);", "PRIMARY KEY);  -- quem desistiu")
+    conferir(maquina, "desistencia", status=0)
 
 
 def linha_de_envio(maquina, trecho):
@@ -347,6 +360,49 @@ def test_um_engano_num_servico_novo_e_dito_sem_traceback(
     tela = conferir(maquina, exercicio, status=1)
     assert esperado in tela
     assert "\nE  " not in tela  # é assim que o pytest marca as linhas de um traceback
+
+
+CANCELAR = '"pedido.cancelar": Rota("orquestrador", ["pedidos"]),'
+DESISTIDO = '"pedido.desistido": Rota("pedidos", ["envio"]),'
+
+
+@pytest.mark.longo
+@pytest.mark.parametrize(
+    "exercicio, trocas, trechos",
+    [
+        pytest.param(
+            "orquestrador",
+            {CANCELAR: "", '"pagamento.cobrar":': f'{CANCELAR} "pagamento.cobrar":'},
+            ["responder a estoque.liberado, pedido.cancelar", "abaixo dele", "corrija a ordem"],
+            id="comando-acima-de-quem-o-provoca",
+        ),
+        pytest.param(
+            "desistencia",
+            {DESISTIDO: "", '"pedido.criado":': f'{DESISTIDO} "pedido.criado":'},
+            ["criar devolveu pedido.criado", "primeiro", "é pedido.desistido", "ordem da tabela"],
+            id="outro-evento-em-primeiro",
+        ),
+        pytest.param(
+            "fidelidade",
+            {'Rota("envio", ["fidelidade"])': 'Rota("fidelidade", ["fidelidade"])'},
+            ["envio.despachado é 'fidelidade'", "este serviço é 'envio'", "corrija o publicador"],
+            id="outro-publicador",
+        ),
+        pytest.param(
+            "desistencia",
+            {'Rota("pedidos", ["envio"])': 'Rota("pedidos", "envio")'},
+            ["saga/coreografia.py: ValueError", "ouvintes de pedido.desistido numa lista"],
+            id="ouvinte-sem-a-lista",
+        ),
+    ],
+)
+def test_um_engano_em_eventos_e_dito_sem_receitar_outro_evento(maquina, exercicio, trocas, trechos):
+    aplicar_gabarito(maquina, exercicio)
+    for antes, depois in trocas.items():
+        maquina.editar(COREOGRAFIA, antes, depois)
+    tela = conferir(maquina, exercicio, status=1)
+    exigir_nesta_ordem(tela, *trechos)
+    assert not re.search(r"\b[Uu]se\s\w+\.\w+", tela)  # como em "use pedido.concluir"
 
 
 @pytest.mark.longo
