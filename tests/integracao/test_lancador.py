@@ -14,11 +14,13 @@ import pytest
 
 from comum.terminal import MORTO
 from programas import (
+    COREOGRAFIA,
     ESTOQUE,
     GRAVAR,
     LANCADOR,
     PEDIDOS,
     RABBITMQ,
+    RABBITMQ_RESPONDEU,
     Maquina,
     cabe_na_tela,
     compra,
@@ -94,6 +96,12 @@ def test_um_nome_mata_o_servico_e_o_pedido_espera_o_nome_traze_lo_de_volta(maqui
     assert not lancador.linhas_com("já volta")
     lancador.digitar("envio", ate="pedido.concluido")
     assert maquina.vendas() == sucessos(1)
+
+
+def test_o_nome_pode_ser_digitado_com_maiuscula_como_esta_na_raia(maquina):
+    lancador = maquina.iniciar(f"{LANCADOR} --sem-pedido", ate="Ctrl-C encerra tudo")
+    lancador.digitar("Estoque", ate="morreu|Digite um nome")
+    assert lancador.linhas_com("estoque morreu")
 
 
 @pytest.mark.longo
@@ -614,6 +622,11 @@ def test_o_lancador_entende_rabbitmq_py_mesmo_com_outras_palavras(maquina):
     maquina.editar(arquivo, "usando o que responde", "achei um")
     tela = maquina.rodar(f"{LANCADOR} --ate-concluir")
     exigir_nesta_ordem(tela, "rabbitmq: achei um", "p-1 concluido")
+
+
+def test_rabbitmq_py_funciona_mesmo_com_um_erro_na_coreografia(maquina):
+    maquina.editar(COREOGRAFIA, "EVENTOS = {", "EVENTOS = {,")
+    maquina.iniciar(RABBITMQ).esperar_linha(RABBITMQ_RESPONDEU)
 
 
 def criar_a_opcao(maquina, linha='opcao("--cupom")'):
