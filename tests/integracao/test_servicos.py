@@ -109,6 +109,14 @@ def test_quem_morre_entre_gravar_e_publicar_ainda_nao_deu_o_ack(maquina, canal):
     esperar_mensagens(canal, f"{nome}.envio", 1)
 
 
+def test_com_passo_pedidos_publica_quando_voce_tecla_enter(maquina, canal):
+    pedidos = maquina.iniciar(f"{PEDIDOS} --passo", ate="pedido.criado está gravado")
+    fila = f"{nome_da_loja(pedidos)}.estoque"
+    esperar_mensagens(canal, fila, 0)
+    pedidos.digitar()
+    esperar_mensagens(canal, fila, 1)
+
+
 def test_um_evento_publicado_duas_vezes_nao_e_reentregue(maquina, canal):
     envio = maquina.iniciar_servico("envio")
     for vez in 1, 2:

@@ -270,6 +270,22 @@ def test_sob_o_lancador_um_lote_maior_tem_uma_seta_de_cada_tipo(pagamentos, tela
     ]
 
 
+@pytest.mark.parametrize(
+    "eventos, repetidos, com_asterisco",
+    [(2, 1, [True, False]), (9, 1, [False]), (9, 9, [True])],
+    ids=["uma-seta-por-evento", "uma-seta-com-eventos-novos", "uma-seta-so-de-repetidos"],
+)
+def test_sob_o_lancador_uma_seta_so_tem_asterisco_se_nada_nela_e_novo(
+    pagamentos, tela, eventos, repetidos, com_asterisco
+):
+    tratar(pagamentos, *reservados(repetidos))
+    tela()  # só o segundo lote interessa
+    fila = fila_com(pagamentos, *reservados(eventos))
+    fila.tela = Diagrama("pagamentos")
+    pagamentos.processar_lote(fila)
+    assert ["*" in seta for seta in tela()] == com_asterisco
+
+
 # --- --falha e --passo ---
 
 
