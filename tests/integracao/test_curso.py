@@ -362,6 +362,11 @@ def test_um_engano_num_servico_novo_e_dito_sem_traceback(
     assert "\nE  " not in tela  # é assim que o pytest marca as linhas de um traceback
 
 
+def eventos_citados(texto):
+    """Devolve os nomes como pedido.criado, sem os de arquivos."""
+    return {nome for nome in re.findall(r"\w+\.\w+", texto) if not nome.endswith(".py")}
+
+
 CANCELAR = '"pedido.cancelar": Rota("orquestrador", ["pedidos"]),'
 DESISTIDO = '"pedido.desistido": Rota("pedidos", ["envio"]),'
 
@@ -373,7 +378,7 @@ DESISTIDO = '"pedido.desistido": Rota("pedidos", ["envio"]),'
         pytest.param(
             "orquestrador",
             {CANCELAR: "", '"pagamento.cobrar":': f'{CANCELAR} "pagamento.cobrar":'},
-            ["responder a estoque.liberado, pedido.cancelar", "abaixo dele", "corrija a ordem"],
+            ["ouviu estoque.liberado e devolveu pedido.cancelar", "abaixo", "corrija a ordem"],
             id="comando-acima-de-quem-o-provoca",
         ),
         pytest.param(
@@ -402,7 +407,8 @@ def test_um_engano_em_eventos_e_dito_sem_receitar_outro_evento(maquina, exercici
         maquina.editar(COREOGRAFIA, antes, depois)
     tela = conferir(maquina, exercicio, status=1)
     exigir_nesta_ordem(tela, *trechos)
-    assert not re.search(r"\b[Uu]se\s\w+\.\w+", tela)  # como em "use pedido.concluir"
+    erro = re.search("ValueError:(.*?)^[_=]", tela, re.S | re.M)[1]  # até a divisória do pytest
+    assert eventos_citados(erro) == eventos_citados(" ".join(trechos))
 
 
 @pytest.mark.longo
