@@ -314,24 +314,48 @@ def test_as_tabelas_podem_terminar_num_comentario(maquina):
     conferir(maquina, "desistencia", status=0)
 
 
-def linha_de_envio(maquina, trecho):
-    """Devolve o número da linha do serviço que tem este trecho."""
-    codigo = (maquina.projeto / ENVIO).read_text("utf-8")
+def numero_da_linha(maquina, arquivo, trecho):
+    """Devolve o número da linha do arquivo que tem este trecho."""
+    codigo = (maquina.projeto / arquivo).read_text("utf-8")
     return codigo[: codigo.index(trecho)].count("\n") + 1
 
 
 @pytest.mark.longo
 def test_uma_excecao_num_servico_e_dita_com_a_linha_dela(maquina):
     tela = errar_a_desistencia(maquina, {ANOTAR: 'pedido["numero"]'})
-    linha = linha_de_envio(maquina, 'pedido["numero"]')
+    linha = numero_da_linha(maquina, ENVIO, 'pedido["numero"]')
     exigir_nesta_ordem(tela, f"servico_envio.py, linha {linha}, em desistir: KeyError")
 
 
 @pytest.mark.longo
 def test_uma_resposta_errada_e_dita_com_a_funcao_que_a_deu(maquina):
     tela = errar_a_desistencia(maquina, {"desistencia.anotada": "desistencia.ok"})
-    linha = linha_de_envio(maquina, "def desistir")
+    linha = numero_da_linha(maquina, ENVIO, "def desistir")
     exigir_nesta_ordem(tela, f"linha {linha}, na função desistir", "não está na tabela")
+
+
+@pytest.mark.longo
+@pytest.mark.parametrize(
+    "exercicio, arquivo, pasta, pacote",
+    [
+        ("minha_2pc", "tests/exercicios/minha_2pc.py", "monolito", "duas_fases"),
+        ("fidelidade", "microsservicos/servico_fidelidade.py", "microsservicos", "saga"),
+    ],
+    ids=["monolito", "microsservicos"],
+)
+def test_um_import_com_a_pasta_na_frente_falha_na_linha_dele(
+    maquina, exercicio, arquivo, pasta, pacote
+):
+    aplicar_gabarito(maquina, exercicio)
+    errado = f"from {pasta}.{pacote}"
+    maquina.editar(arquivo, f"from {pacote}", errado)
+    corretor = maquina.executar(
+        sys.executable, "-m", "pytest", f"tests/exercicios/test_{exercicio}.py"
+    )
+    assert corretor.wait(PRAZO) != 0
+    linha = numero_da_linha(maquina, arquivo, errado)
+    assert corretor.linhas_com(rf"{exercicio}\.py(:|, linha ){linha}\b")
+    exigir_nesta_ordem(corretor.tela, f"'{pasta}' is not a package")
 
 
 @pytest.mark.longo
