@@ -55,6 +55,13 @@ def test_um_pedido_sem_id_nao_toma_o_de_outra_linha(maquina, porta, loja):
 
 
 @nas_duas_portas
+def test_um_pedido_sem_id_nao_toma_o_de_um_pedido_ja_gravado(maquina, porta, loja):
+    maquina.rodar(f"{porta} --id p-2")
+    maquina.rodar(porta)
+    assert sorted(maquina.fins(loja)) == ["p-2", "p-3"]
+
+
+@nas_duas_portas
 def test_um_id_repetido_e_ignorado_com_um_aviso(maquina, porta, loja):
     entrada = em_linhas(COMPRA | {"id": "meu"}, COMPRA | {"id": "meu", "cliente": "carla"})
     assert "já existiam: meu" in maquina.rodar(f"{porta} --arquivo -", entrada=entrada)

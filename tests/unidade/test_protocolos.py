@@ -206,6 +206,13 @@ def test_na_mesma_conexao_pedidos_abre_cada_saga_uma_vez_so(pedidos):
     assert publicados_numa_volta(pedidos) == ["p-4:pedido.criado"]
 
 
+def test_com_pedidos_antigos_ja_concluidos_um_novo_e_publicado_uma_vez_so(pedidos):
+    for antigo in "p-1", "p-2":
+        servico_pedidos.concluir(pedidos.banco, pedidos.anotada(antigo).pedido)
+    assert publicados_numa_volta(pedidos) == ["p-3:pedido.criado"]
+    assert publicados_numa_volta(pedidos) == []
+
+
 def test_uma_saga_so_conta_como_aberta_depois_de_publicada(pedidos):
     with pytest.raises(ConnectionError):
         pedidos.abrir_sagas(Mock(publicar=Mock(side_effect=ConnectionError)))
