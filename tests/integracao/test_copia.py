@@ -40,7 +40,7 @@ def test_uma_copia_fica_com_o_nome_que_ganhou(maquina):
 
 
 @pytest.mark.longo
-def test_quem_comeca_junto_numa_copia_recebe_o_mesmo_nome(maquina, monkeypatch):
+def test_quem_comeca_junto_numa_copia_fica_na_mesma_loja(maquina, monkeypatch):
     monkeypatch.setenv("LOJA", "")
     maquina.rodar(GRAVAR)
     for vez in range(50):  # uma condição de corrida não aparece toda vez

@@ -55,7 +55,7 @@ def test_um_pedido_sem_id_nao_toma_o_de_outra_linha(maquina, porta, loja):
 
 
 @nas_duas_portas
-def test_um_pedido_sem_id_nao_toma_o_de_um_pedido_ja_gravado(maquina, porta, loja):
+def test_um_pedido_sem_id_nao_recebe_um_id_ja_gravado(maquina, porta, loja):
     maquina.rodar(f"{porta} --id p-2")
     maquina.rodar(porta)
     assert sorted(maquina.fins(loja)) == ["p-2", "p-3"]
