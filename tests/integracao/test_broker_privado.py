@@ -10,7 +10,9 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
+from pika import PlainCredentials
 
+from mensageria import broker_privado
 from mensageria.broker_privado import porta_livre
 from programas import GRAVAR, LANCADOR, RABBITMQ, Maquina, esperar, exigir_nesta_ordem, sucessos
 from saga.coreografia import SERVICOS
@@ -22,6 +24,20 @@ def test_o_no_usa_o_erlang_que_veio_com_ele(isolada):
     (isolada.pasta / "erl").symlink_to("/bin/false")  # o Erlang de outro RabbitMQ, que não serve
     isolada.ambiente["PATH"] = f"{isolada.pasta}:{os.environ['PATH']}"
     isolada.iniciar(RABBITMQ, ate="rabbitmq: pronto")
+
+
+@pytest.mark.parametrize("homebrew", ["opt/homebrew", "usr/local"])
+def test_o_erlang_do_homebrew_entra_no_path_do_no_depois_das_pastas_do_usuario(
+    tmp_path, monkeypatch, homebrew
+):
+    erlang = tmp_path / homebrew / "opt/erlang@28/bin"  # tmp_path faz o papel da raiz de um Mac
+    erlang.mkdir(parents=True)
+    padroes = [f"{tmp_path}{padrao}" for padrao in broker_privado.ERLANGS_DO_HOMEBREW]
+    monkeypatch.setattr(broker_privado, "ERLANGS_DO_HOMEBREW", padroes)
+    monkeypatch.setenv("PATH", "/Users/ana/bin:/usr/bin")
+    servidor = f"/{homebrew}/sbin/rabbitmq-server"
+    ambiente = broker_privado._ambiente_do_no(servidor, PlainCredentials("guest", "guest"), "/")
+    assert ambiente["PATH"] == f"/{homebrew}/sbin:/Users/ana/bin:/usr/bin:{erlang}"
 
 
 def test_o_no_morre_com_quem_o_ligou(isolada):
