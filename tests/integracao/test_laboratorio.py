@@ -1,4 +1,7 @@
-"""O experimento "Uma loja em quatro computadores", digitado como está em LABORATORIO.md.
+"""Uma turma com um RabbitMQ só, que digita os comandos como eles estão nas páginas.
+
+São duas seções: "Uma loja em quatro computadores", de LABORATORIO.md, e "O RabbitMQ do professor",
+de INSTALACAO.md.
 
 Cada computador é uma cópia do projeto, e uma tampa fechada é um processo parado.
 """
@@ -13,13 +16,19 @@ from pika import Connection, URLParameters
 
 from comum.pasta import RAIZ
 from mensageria.broker_privado import porta_livre
-from programas import PEDIDOS, Maquina, esperar
+from programas import PEDIDOS, Maquina, esperar, sucessos
 from saga.coreografia import SERVICOS
 
 pytestmark = [pytest.mark.longo, pytest.mark.so_linux]
 
 LABORATORIO = (RAIZ / "tests/aula/LABORATORIO.md").read_text("utf-8")
 _, EXPERIMENTO = LABORATORIO.split("## Uma loja em quatro computadores")
+
+
+def variaveis_do_bash(texto):
+    """Devolve {nome: valor}, com o que o único `export` do texto define."""
+    (linha,) = re.findall("export .*", texto)
+    return dict(re.findall(r"(\w+)=(\S+)", linha))
 
 
 class Sala:
@@ -60,7 +69,7 @@ class Sala:
         """Define as variáveis, liga o RabbitMQ e os serviços e espera o primeiro pedido."""
         no_bash, _ = self.proximo_bloco()
         for computador in self.computadores.values():
-            computador.ambiente |= dict(re.findall(r"(\w+)=(\S+)", no_bash))
+            computador.ambiente |= variaveis_do_bash(no_bash)
         self.digitar("servidor", *self.proximo_bloco())
         for linha in self.proximo_bloco():
             self.procurar("servidor", linha)
@@ -108,6 +117,7 @@ def computador(tmp_path):
         (tmp_path / dono).mkdir()
         maquina = ligadas.enter_context(Maquina(tmp_path / dono))
         maquina.copiar_projeto()
+        maquina.dados = maquina.projeto / "dados"  # os comandos das páginas não têm --dados
         return maquina
 
     with ExitStack() as ligadas:
@@ -154,3 +164,40 @@ def test_na_segunda_semana_com_pedidos_em_outro_computador_bruno_e_recusado(sala
     segunda.digitar("pedidos", f"python {PEDIDOS} --cenario pagamento-recusado")
     segunda.telas["pedidos"].esperar_linha("^p-2.*3 publica")
     assert segunda.telas["pedidos"].linhas_com("^p-2.*pedido.cancelado: saldo insuficiente")
+
+
+# --- o RabbitMQ do professor ---
+
+
+@pytest.fixture
+def secao_do_professor():
+    """O texto dessa seção, com um endereço desta máquina no lugar do exemplo."""
+    instalacao = (RAIZ / "microsservicos/INSTALACAO.md").read_text("utf-8")
+    (secao,) = re.findall(r"^## O RabbitMQ do professor$(.*?)^## ", instalacao, re.M | re.S)
+    return secao.replace("192.168.0.10:5673", f"127.0.0.2:{porta_livre()}")
+
+
+def test_a_linha_do_powershell_define_o_mesmo_que_a_do_bash(secao_do_professor):
+    no_powershell = dict(re.findall(r'\$env:(\w+) = "(.*?)"', secao_do_professor))
+    assert no_powershell == variaveis_do_bash(secao_do_professor)
+
+
+def test_no_rabbitmq_do_professor_cada_aluno_tem_a_sua_loja(computador, secao_do_professor):
+    ligar, limpar, lancar = re.findall(r"`python (\S+\.py.*?)`", secao_do_professor)
+    (deu_certo,) = re.findall("Deu certo se aparecer `(.*?)`", secao_do_professor)
+    professor = computador("professor")
+    alunos = [computador("davi"), computador("eva")]
+    for maquina in professor, *alunos:
+        maquina.ambiente |= variaveis_do_bash(secao_do_professor)
+
+    professor.executar(sys.executable, *ligar.split()).esperar_linha("rabbitmq: pronto")
+    filas = set()
+    for aluno in alunos:  # a loja de Davi continua rodando enquanto Eva compra
+        aluno.terminar(aluno.executar(sys.executable, *limpar.split()))
+        lancador = aluno.executar(sys.executable, *lancar.split())
+        lancador.esperar_linha("usando o que responde em 127.0.0.2:")
+        lancador.esperar_linha(deu_certo)
+        filas.update(re.findall(r"loja-\w+\.envio", lancador.tela))
+
+    assert len(filas) == 2
+    assert [aluno.vendas() for aluno in alunos] == [sucessos(1), sucessos(1)]
