@@ -112,9 +112,9 @@ def _conferir(loja: LojaSimulada) -> str:
 def _explicar(loja: LojaSimulada, excecao: BaseException) -> str:
     """Diz o erro nas palavras do Python, com o arquivo e a linha do aluno."""
     erro = f"{type(excecao).__name__}: {excecao}"
-    for nivel, numero in reversed(list(traceback.walk_tb(excecao.__traceback__))):
-        if (codigo := nivel.f_code).co_filename in loja.arquivos_do_aluno():
-            return f"{Path(codigo.co_filename).name}, linha {numero}, em {codigo.co_name}: {erro}"
+    pilha = list(traceback.walk_tb(excecao.__traceback__))
+    if onde := loja.linha_do_aluno(reversed(pilha)):
+        return f"{onde}: {erro}"
     # Com os parâmetros errados, ou com uma resposta errada, a função do OUVE não está na pilha.
     funcao = getattr(loja.ultima_funcao, "__code__", None)
     if funcao and not loja.codigo.do_aluno and isinstance(excecao, (TypeError, ValueError)):

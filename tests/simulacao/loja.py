@@ -1,10 +1,14 @@
 """O que as duas lojas simuladas têm em comum: rodar uma história e matar um programa."""
 
+import inspect
 import random
 import sqlite3
+import traceback
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
+from pathlib import Path
+from types import FrameType
 from typing import Any, NamedTuple, NoReturn
 
 from comum.pasta import Esquemas
@@ -76,7 +80,9 @@ class LojaSimulada(ABC):
 
     def criar_banco(self, sql: str) -> BancoSimulado:
         """Devolve um banco em que toda gravação é um ponto de morte."""
-        return BancoSimulado(sql, self._ao_escrever, self._antes_de_gravar, self.depois_de_gravar)
+        return BancoSimulado(
+            sql, self._ao_escrever, self._antes_de_gravar, self.depois_de_gravar, self._reprovar
+        )
 
     def recomecar(self, plano: Plano, observador: Observador) -> None:
         """Volta ao instante antes do primeiro pedido."""
@@ -108,6 +114,17 @@ class LojaSimulada(ABC):
             self.excecao = excecao
             self.enterrar()
             self.observador.ao_dar_um_passo(Passo("", self.quem, "erro", "termina com um erro"))
+
+    def linha_do_aluno(self, pilha: Iterable[tuple[FrameType, int]]) -> str:
+        """Devolve onde o código do aluno estava, como "minha.py, linha 7, em conduzir", ou "".
+
+        pilha: cada chamada, com o número da linha, da mais interna à mais externa.
+        """
+        for nivel, numero in pilha:
+            codigo = nivel.f_code
+            if codigo.co_filename in self.arquivos_do_aluno():
+                return f"{Path(codigo.co_filename).name}, linha {numero}, em {codigo.co_name}"
+        return ""
 
     # --- o que cada loja faz do seu jeito ---
 
@@ -210,3 +227,8 @@ class LojaSimulada(ABC):
 
     def _antes_de_gravar(self, tabela: str) -> None:
         self.talvez_morrer(f"gravar em {tabela}" if tabela else FAZER_O_COMMIT)
+
+    def _reprovar(self, regra: str) -> NoReturn:
+        """Interrompe a história, com a linha do aluno que acabou de quebrar esta regra."""
+        onde = self.linha_do_aluno(traceback.walk_stack(inspect.currentframe()))
+        raise CodigoReprovado(f"{onde}: {regra}" if onde else regra)

@@ -80,6 +80,8 @@ class Loja2PC(LojaSimulada):
 
     def executar(self, rede: Rede, cair_em: int | None) -> None:
         """Faz o que app.py faz. Tudo aqui é novo, porque as variáveis morrem com o programa."""
+        for banco in self.bancos_do_programa():
+            banco.esquecer_as_variaveis()
         funcoes = self.codigo.carregar()
         participantes = self.participantes_na(rede)
         log = LogSimulado(self, rede)

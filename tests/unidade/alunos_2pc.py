@@ -5,6 +5,7 @@ test_enganos.py põe uma ou duas funções de baixo no lugar das de cima e corri
 
 import asyncio
 import logging
+import sqlite3
 import time
 from contextlib import suppress
 
@@ -137,6 +138,17 @@ def confirmar_sem_parar(id, participantes):
     while True:
         print("oi")
         participantes[0].confirmar(id)
+
+
+def pedir_row_so_ao_decidir(id, participantes, log):
+    participantes[0].banco.row_factory = sqlite3.Row
+    log.decidir(id)
+
+
+def contar_com_row_ao_confirmar(id, participantes):
+    linha = participantes[0].banco.execute("SELECT count(*) AS quantos FROM pedidos").fetchone()
+    print(linha["quantos"])
+    insistir_com_quem_nao_responde(id, participantes)
 
 
 # --- o que os livros fazem de outro jeito ---

@@ -3,7 +3,8 @@
 test_enganos.py põe uma ou duas funções de baixo no lugar das de cima e corrige o arquivo.
 """
 
-from contextlib import suppress
+import sqlite3
+from contextlib import closing, suppress
 
 from comum.banco import transacao
 from saga.coreografia import Evento
@@ -129,6 +130,37 @@ def esbarrar_num_check(servico, evento):
     servico.banco.execute("UPDATE produtos SET quantidade = -1")
 
 
+def usar_row_sem_transacao(servico, eventos):
+    servico.banco.row_factory = sqlite3.Row
+    return gravar_sem_transacao(servico, eventos)
+
+
+def pedir_row_so_no_evento_novo(servico, evento):
+    if not servico.anotada(evento.id):
+        servico.banco.row_factory = sqlite3.Row
+        servico.anotar(evento.id, servico.agir(evento))
+    linha = servico.banco.execute("SELECT * FROM respostas WHERE causa = ?", [evento.id]).fetchone()
+    return Evento(linha["evento"], linha["corpo"])
+
+
+def usar_outra_row_factory(servico, fila):
+    servico.banco.row_factory = lambda cursor, linha: list(linha)
+    um_evento_de_cada_vez(servico, fila)
+
+
+def fechar_o_banco(servico, fila):
+    with closing(servico.banco):
+        um_evento_de_cada_vez(servico, fila)
+
+
+def fechar_o_banco_numa_falha(servico, fila):
+    try:
+        um_evento_de_cada_vez(servico, fila)
+    except Exception:
+        servico.banco.close()
+        raise
+
+
 # --- o que os livros fazem de outro jeito ---
 
 
@@ -149,6 +181,21 @@ def usar_uma_inbox_propria(servico, evento):
         return Evento(*linha)
     resposta = servico.agir(evento)
     banco.execute("INSERT INTO inbox VALUES (?, ?, ?)", [evento.id, resposta.id, resposta.corpo])
+    return resposta
+
+
+def ler_as_colunas_pelo_nome(servico, evento):
+    servico.banco.row_factory = sqlite3.Row
+    if not servico.anotada(evento.id):
+        servico.anotar(evento.id, servico.agir(evento))
+    linha = servico.banco.execute("SELECT * FROM respostas WHERE causa = ?", [evento.id]).fetchone()
+    return Evento(linha["evento"], linha["corpo"])
+
+
+def ler_pelo_nome_e_voltar_as_tuplas(servico, evento):
+    resposta = ler_as_colunas_pelo_nome(servico, evento)
+    servico.banco.row_factory = None
+    assert servico.banco.execute("SELECT 1").fetchone() == (1,)
     return resposta
 
 
