@@ -256,6 +256,32 @@ def test_um_quinto_servico_entra_na_loja(maquina, rabbitmq, exercicio):
     assert maquina.rodar(f"{LANCADOR} --estado") == maquina.rodar(f"{MONOLITO} --estado")
 
 
+@pytest.mark.longo
+@pytest.mark.parametrize("pasta", [".", "tests/exercicios"], ids=["na-raiz", "ao-lado-do-teste"])
+def test_um_servico_certo_na_pasta_errada_e_mandado_para_microsservicos(maquina, pasta):
+    aplicar_gabarito(maquina, "orquestrador")
+    servico = maquina.projeto / "microsservicos/servico_orquestrador.py"
+    errada = maquina.projeto / pasta
+    servico.rename(errada / servico.name)
+    tela = conferir(maquina, "orquestrador", status=1)
+    exigir_nesta_ordem(tela, f"{servico.name}: ", f"de {errada} e", "só em microsservicos")
+
+
+PEDIR_ROW = "import sqlite3; banco.row_factory = sqlite3.Row"
+
+
+@pytest.mark.longo
+def test_um_servico_certo_que_usa_sqlite3_row_passa(maquina):
+    aplicar_gabarito(maquina, "fidelidade")
+    gravar = 'banco.execute("INSERT INTO pontos VALUES (:id, :cliente, :total / 100)", pedido)'
+    pelo_nome = f"""{PEDIR_ROW}
+    linha = banco.execute("SELECT :total / 100 AS pontos", pedido).fetchone()
+    valores = pedido["id"], pedido["cliente"], linha["pontos"]
+    banco.execute("INSERT INTO pontos VALUES (?, ?, ?)", valores)"""
+    maquina.editar("microsservicos/servico_fidelidade.py", gravar, pelo_nome)
+    conferir(maquina, "fidelidade", status=0)
+
+
 ANOTAR = 'banco.execute("INSERT INTO desistencias VALUES (:id)", pedido)'
 CONSULTAR = 'banco.execute("SELECT 1 FROM desistencias WHERE pedido = :id", pedido).fetchone():'
 
@@ -280,6 +306,15 @@ def errar_a_desistencia(maquina, trocas):
             },
             ["Envio volta", "deveria ter ficado cancelado: o cliente desistiu"],
             id="anota-numa-variavel",
+        ),
+        pytest.param(
+            {
+                "SEM_ENTREGA =": "ids = set()\nSEM_ENTREGA =",
+                ANOTAR: 'ids.add(pedido["id"])',
+                f"if {CONSULTAR}": f'{PEDIR_ROW}\n    if pedido["id"] in ids:',
+            },
+            ["Envio volta", "deveria ter ficado cancelado: o cliente desistiu"],
+            id="anota-numa-variavel-e-usa-sqlite3-row",
         ),
         pytest.param(
             {ANOTAR: """banco.execute("REPLACE INTO envios VALUES (:id, '', 'fora')", pedido)"""},
@@ -325,6 +360,13 @@ def test_uma_excecao_num_servico_e_dita_com_a_linha_dela(maquina):
     tela = errar_a_desistencia(maquina, {ANOTAR: 'pedido["numero"]'})
     linha = numero_da_linha(maquina, ENVIO, 'pedido["numero"]')
     exigir_nesta_ordem(tela, f"servico_envio.py, linha {linha}, em desistir: KeyError")
+
+
+@pytest.mark.longo
+def test_um_servico_que_fecha_o_banco_ve_a_sua_linha_e_a_regra(maquina):
+    tela = errar_a_desistencia(maquina, {ANOTAR: f"{ANOTAR}; banco.close()"})
+    linha = numero_da_linha(maquina, ENVIO, "banco.close()")
+    exigir_nesta_ordem(tela, f"servico_envio.py, linha {linha}, em desistir: não feche o banco")
 
 
 @pytest.mark.longo
