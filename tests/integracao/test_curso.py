@@ -363,8 +363,13 @@ def test_uma_excecao_num_servico_e_dita_com_a_linha_dela(maquina):
 
 
 @pytest.mark.longo
-def test_um_servico_que_fecha_o_banco_ve_a_sua_linha_e_a_regra(maquina):
-    tela = errar_a_desistencia(maquina, {ANOTAR: f"{ANOTAR}; banco.close()"})
+@pytest.mark.parametrize(
+    "fechar",
+    ["banco.close()", "try: banco.close()\n    except: pass"],
+    ids=["direto", "engolindo-os-erros"],
+)
+def test_um_servico_que_fecha_o_banco_ve_a_sua_linha_e_a_regra(maquina, fechar):
+    tela = errar_a_desistencia(maquina, {ANOTAR: f"{ANOTAR}\n    {fechar}"})
     linha = numero_da_linha(maquina, ENVIO, "banco.close()")
     exigir_nesta_ordem(tela, f"servico_envio.py, linha {linha}, em desistir: não feche o banco")
 

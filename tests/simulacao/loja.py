@@ -230,5 +230,7 @@ class LojaSimulada(ABC):
 
     def _reprovar(self, regra: str) -> NoReturn:
         """Interrompe a história, com a linha do aluno que acabou de quebrar esta regra."""
+        self.contar_efeito()
         onde = self.linha_do_aluno(traceback.walk_stack(inspect.currentframe()))
-        raise CodigoReprovado(f"{onde}: {regra}" if onde else regra)
+        self.engano = f"{onde}: {regra}" if onde else regra  # um `except:` pode segurar a exceção
+        raise CodigoReprovado(self.engano)
