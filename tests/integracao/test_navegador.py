@@ -1,0 +1,156 @@
+"""lado-a-lado.html no Chromium, dentro de outro site. percorrer.js passa por todas as paradas."""
+
+import html
+import json
+import re
+import subprocess
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+from pagina import CAPITULOS, HISTORIAS, PAGINA
+from programas import PRAZO
+
+pytestmark = [pytest.mark.longo, pytest.mark.so_linux]
+
+NOTEBOOK, PROJETOR, CELULAR = (1366, 650), (1024, 768), (390, 740)
+ANTES = "<script>const erros = []; onerror = erro => { erros.push(erro); };</script>"
+DEPOIS = f"<script>{Path(__file__).with_name('percorrer.js').read_text('utf-8')}</script>"
+OUTRO_SITE = """<meta charset="utf-8"><iframe src="pagina.html" width="{}" height="{}"></iframe>
+<script>onmessage = ({{data}}) => document.body.textContent = JSON.stringify(data);</script>"""
+OPCOES = """--headless --no-sandbox --disable-gpu --disable-quic --no-first-run --disable-sync
+--disable-background-networking --disable-component-update --hide-scrollbars --dump-dom
+--virtual-time-budget=9000000"""  # com a última, o relógio do Chromium corre sem esperar
+
+
+@pytest.fixture(scope="module")
+def percorrer(tmp_path_factory):
+    """percorrer(janela) devolve o relato de percorrer.js. Cada janela só é aberta uma vez."""
+
+    @cache
+    def abrir(janela):
+        pasta = tmp_path_factory.mktemp("chromium")
+        copia = PAGINA.replace("<style>", f"{ANTES}<style>") + DEPOIS
+        (pasta / "pagina.html").write_text(copia, "utf-8")
+        site = pasta / "site.html"
+        site.write_text(OUTRO_SITE.format(*janela), "utf-8")
+        comando = ["chromium", *OPCOES.split(), f"--user-data-dir={pasta}", site.as_uri()]
+        dom = subprocess.run(comando, capture_output=True, check=True, timeout=PRAZO).stdout
+        texto = re.search(r"<body>(\{.*\})</body>", dom.decode(), re.S)
+        assert texto, "o script da página nem começou"
+        relato = json.loads(html.unescape(texto[1]))
+        assert relato["erros"] == []
+        return relato
+
+    return abrir
+
+
+@pytest.fixture
+def paradas(percorrer):
+    return percorrer(NOTEBOOK)["paradas"]
+
+
+def onde(paradas, condicao):
+    """Devolve os endereços das paradas em que a condição é verdadeira."""
+    return [parada["endereco"] for parada in paradas if condicao(parada)]
+
+
+def do_capitulo(paradas, id):
+    """Devolve as paradas que têm o desenho de alguma loja. A última é a resposta."""
+    return [p for p in paradas if p["endereco"].startswith(f"#capitulo={id}&") and p["lojas"]]
+
+
+def test_o_teclado_passa_por_todas_as_paradas(paradas):
+    assert len({parada["endereco"] for parada in paradas}) == len(paradas)
+    assert paradas[-1]["endereco"] == "#capitulo=ressalvas&passo=0"
+
+
+def test_nenhuma_parada_mostra_um_valor_que_faltou(paradas):
+    assert onde(paradas, lambda p: re.search("undefined|NaN|null|>false", p["html"])) == []
+
+
+@pytest.mark.parametrize("janela", [NOTEBOOK, PROJETOR, CELULAR], ids=str)
+def test_toda_historia_tem_um_desenho_a_vista(percorrer, janela):
+    def palco_vazio(parada):  # o menor desenho é a linha do tempo no primeiro passo
+        return min((loja["formas"] for loja in parada["lojas"]), default=0) < 8
+
+    contadas = [p for p in percorrer(janela)["paradas"] if p["tela"] in ("passo", "resposta")]
+    assert len(contadas) > len(HISTORIAS)
+    assert onde(contadas, palco_vazio) == []
+
+
+@pytest.mark.parametrize("janela", [NOTEBOOK, PROJETOR], ids=str)
+def test_numa_tela_grande_nenhuma_parada_precisa_rolar(percorrer, janela):
+    assert (
+        onde(percorrer(janela)["paradas"], lambda p: p["rola_de_lado"] or p["rola_para_baixo"])
+        == []
+    )
+
+
+def test_no_celular_nenhuma_parada_rola_de_lado(percorrer):
+    assert onde(percorrer(CELULAR)["paradas"], lambda parada: parada["rola_de_lado"]) == []
+
+
+def test_no_celular_a_aposta_aparece_sem_rolar(percorrer):
+    assert onde(percorrer(CELULAR)["paradas"], lambda parada: not parada["aposta_a_vista"]) == []
+
+
+def test_a_legenda_espera_o_desenho_parar(paradas):
+    def espera(parada):
+        no_comeco, no_fim = parada["animacao"]["no_comeco"], parada["animacao"]["legenda_no_fim"]
+        return no_comeco == {"andando": True, "legenda": False} and no_fim
+
+    assert onde(paradas, lambda parada: parada["tela"] == "passo" and not espera(parada)) == []
+
+
+def test_uma_tecla_termina_a_animacao_e_nao_pula_nada(paradas):
+    passos = [parada for parada in paradas if parada["tela"] == "passo"]
+    assert onde(passos, lambda parada: not parada["animacao"]["a_tecla_termina"]) == []
+
+
+def test_o_script_chega_ao_fim_que_os_programas_conferem(percorrer):
+    assert percorrer(NOTEBOOK)["fins"] == [historia["fim"] for *_, historia in HISTORIAS]
+
+
+@pytest.mark.parametrize("id, eventos", [("sucesso", 4), ("recusa", 6), ("rabbitmq", 7)])
+def test_na_resposta_cada_evento_da_saga_ainda_tem_o_numero_e_a_seta(paradas, id, eventos):
+    saga = do_capitulo(paradas, id)[-1]["lojas"][-1]
+    assert (sorted(saga["numeros"]), saga["setas"]) == (list(range(1, eventos + 1)), eventos)
+
+
+def test_na_resposta_da_disputa_cada_passo_da_saga_tem_o_seu_numero(paradas):
+    assert do_capitulo(paradas, "disputa")[-1]["lojas"][-1]["numeros"] == list(range(1, 9))
+
+
+def test_o_cancelamento_nao_apaga_o_primeiro_commit_de_pedidos(paradas):
+    saga = do_capitulo(paradas, "recusa")[-1]["lojas"][-1]
+    assert re.search(r"pedido criadoCOMMIT\s*canceladonovo COMMIT", saga["desenho"])
+
+
+@pytest.mark.parametrize(
+    "id, passo, placar",
+    [
+        ("depois", 4, "Parou no meio"),  # Pedidos já concluiu, e Pagamentos, caído, não cobrou
+        ("depois", 5, "Em andamento"),
+        ("depois", 6, "✓ Venda feita"),
+        ("depois", 8, "✓ Venda feita"),  # na saga, quem caiu só deve o ack
+        ("queda", 4, "Parou no meio"),
+        ("recusa", 4, "Sem venda"),
+        ("sem-anotar", 8, "✕ Deu errado"),
+    ],
+)
+def test_o_placar_distingue_uma_venda_feita_de_uma_que_parou(paradas, id, passo, placar):
+    assert [loja["placar"] for loja in do_capitulo(paradas, id)[passo]["lojas"]] == [placar]
+
+
+def test_nenhum_comando_fica_no_caminho_das_setas(paradas):
+    assert onde(paradas, lambda parada: "python " in parada["texto"]) == []
+
+
+@pytest.mark.parametrize("capitulo", CAPITULOS, ids=lambda capitulo: capitulo["id"])
+def test_um_clique_na_resposta_mostra_os_comandos_que_os_programas_conferem(paradas, capitulo):
+    historias = [historia for dono, _, historia in HISTORIAS if dono is capitulo]
+    conferidos = [linha for historia in historias for linha, *_ in historia.get("comandos", [])]
+    mostrados = do_capitulo(paradas, capitulo["id"])[-1]["comandos"]
+    assert [linha for linha in mostrados if not linha.endswith("--limpar")] == conferidos
