@@ -18,6 +18,8 @@ function olhar() {
     rola_de_lado: medidos.some(elemento => elemento.scrollWidth > elemento.clientWidth),
     rola_para_baixo: medidos.some(elemento => elemento.scrollHeight > elemento.clientHeight),
     aposta_a_vista: fimDaAposta <= document.querySelector("footer").getBoundingClientRect().top,
+    pecas_apagadas: todos("#fala mark").filter(aVista).flatMap(trecho => trecho.dataset.pecas.split(" "))
+      .filter(peca => !aneisDe(peca).some(aVista)),
     lojas: todos("#lojas .painel").filter(aVista).map(painel => ({
       formas: todos("rect, path, ellipse", painel).filter(aVista).length,
       setas: todos(".seta", painel).filter(aVista).length,

@@ -72,8 +72,8 @@ def test_nenhuma_parada_mostra_um_valor_que_faltou(paradas):
 
 @pytest.mark.parametrize("janela", [NOTEBOOK, PROJETOR, CELULAR], ids=str)
 def test_toda_historia_tem_um_desenho_a_vista(percorrer, janela):
-    def palco_vazio(parada):  # o menor desenho é a linha do tempo no primeiro passo
-        return min((loja["formas"] for loja in parada["lojas"]), default=0) < 8
+    def palco_vazio(parada):  # só os quatro setores, com os bancos, já passam disso
+        return min((loja["formas"] for loja in parada["lojas"]), default=0) < 12
 
     contadas = [p for p in percorrer(janela)["paradas"] if p["tela"] in ("passo", "resposta")]
     assert len(contadas) > len(HISTORIAS)
@@ -104,6 +104,11 @@ def test_a_legenda_espera_o_desenho_parar(paradas):
     assert onde(paradas, lambda parada: parada["tela"] == "passo" and not espera(parada)) == []
 
 
+def test_toda_peca_que_uma_legenda_cita_esta_acesa_no_desenho(paradas):
+    assert onde(paradas, lambda parada: "<mark" in parada["html"])
+    assert onde(paradas, lambda parada: parada["pecas_apagadas"]) == []
+
+
 def test_uma_tecla_termina_a_animacao_e_nao_pula_nada(paradas):
     passos = [parada for parada in paradas if parada["tela"] == "passo"]
     assert onde(passos, lambda parada: not parada["animacao"]["a_tecla_termina"]) == []
@@ -132,12 +137,12 @@ def test_o_cancelamento_nao_apaga_o_primeiro_commit_de_pedidos(paradas):
     "id, passo, placar",
     [
         ("depois", 4, "Parou no meio"),  # Pedidos já concluiu, e Pagamentos, caído, não cobrou
-        ("depois", 5, "Em andamento"),
-        ("depois", 6, "✓ Venda feita"),
-        ("depois", 8, "✓ Venda feita"),  # na saga, quem caiu só deve o ack
-        ("queda", 4, "Parou no meio"),
-        ("recusa", 4, "Sem venda"),
-        ("sem-anotar", 8, "✕ Deu errado"),
+        ("depois", 5, "✓ Venda feita"),
+        ("depois", 7, "✓ Venda feita"),  # na saga, quem caiu só deve o ack
+        ("queda", 3, "Parou no meio"),
+        ("queda", 4, "Em andamento"),
+        ("recusa", 3, "Sem venda"),
+        ("sem-anotar", 6, "✕ Deu errado"),
     ],
 )
 def test_o_placar_distingue_uma_venda_feita_de_uma_que_parou(paradas, id, passo, placar):
