@@ -50,15 +50,28 @@ function fimDe(capitulo, lado) {
   return {estados: pedidos.map(({estado}) => estado), pagos: pedidos.map(({pago}) => pago), estoque, pacotes};
 }
 
+// Na última parada, usa o Voltar do navegador. Depois, diz quantas paradas cada tecla anda.
+async function navegar() {
+  await new Promise(seguir => { addEventListener("hashchange", seguir); history.back(); });
+  const aoVoltar = PARADAS[atual].id;
+  const andar = tecla => {
+    const antes = atual;
+    teclar(tecla);
+    return [tecla, atual - antes];
+  };
+  const teclas = ["ArrowLeft", "ArrowUp", "PageUp", "ArrowRight", "ArrowDown", "PageDown", " "];
+  return {ao_voltar: aoVoltar, teclas: Object.fromEntries(teclas.map(andar))};
+}
+
 async function percorrer() {
   const paradas = [];
-  const adiante = ["ArrowRight", " ", "PageDown"];
   for (const {legenda, tela, capitulo} of PARADAS) {
     const animacao = legenda && await verAAnimacao(legenda);
     paradas.push({...olhar(), animacao, comandos: capitulo && tela === "resposta" ? lerOsComandos() : []});
-    teclar(tela === "aposta" ? "1" : adiante[paradas.length % adiante.length]);  // uma aposta já avança
+    teclar(tela === "aposta" ? "1" : "ArrowRight");  // uma aposta já avança
   }
-  return {paradas, fins: CAPITULOS.flatMap(capitulo => ladosDe(capitulo).map(lado => fimDe(capitulo, lado)))};
+  const fins = CAPITULOS.flatMap(capitulo => ladosDe(capitulo).map(lado => fimDe(capitulo, lado)));
+  return {paradas, fins, ...await navegar()};
 }
 
 percorrer().catch(erro => { erros.push(erro.stack); }).then(relato => parent.postMessage({...relato, erros}, "*"));

@@ -66,6 +66,18 @@ def test_o_teclado_passa_por_todas_as_paradas(paradas):
     assert paradas[-1]["endereco"] == "#capitulo=ressalvas&passo=0"
 
 
+@pytest.mark.parametrize(
+    "teclas, anda",
+    [(["ArrowRight", "ArrowDown", "PageDown", " "], 1), (["ArrowLeft", "ArrowUp", "PageUp"], -1)],
+)
+def test_as_teclas_de_um_passador_viram_a_pagina(percorrer, teclas, anda):
+    assert {percorrer(NOTEBOOK)["teclas"][tecla] for tecla in teclas} == {anda}
+
+
+def test_o_voltar_do_navegador_leva_a_aba_anterior(percorrer):
+    assert percorrer(NOTEBOOK)["ao_voltar"] == "situacoes"
+
+
 def test_nenhuma_parada_mostra_um_valor_que_faltou(paradas):
     assert onde(paradas, lambda p: re.search("undefined|NaN|null|>false", p["html"])) == []
 
@@ -141,6 +153,7 @@ def test_o_cancelamento_nao_apaga_o_primeiro_commit_de_pedidos(paradas):
         ("depois", 7, "✓ Venda feita"),  # na saga, quem caiu só deve o ack
         ("queda", 3, "Parou no meio"),
         ("queda", 4, "Em andamento"),
+        ("bloqueio", 1, "Bloqueado"),
         ("recusa", 3, "Sem venda"),
         ("sem-anotar", 6, "✕ Deu errado"),
     ],
