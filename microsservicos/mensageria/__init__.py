@@ -2,11 +2,11 @@
 
 topologia.py        o exchange, as filas e as mensagens mortas
 fila.py             publicar, receber e dar o ack
-consumidor.py       o laço de um serviço, que reconecta quando a conexão cai
 recibos.py          como quem publica sabe que o RabbitMQ guardou o evento
 conexao.py          onde está o RabbitMQ, e por que não deu para entrar
 registro.py         impede que um serviço entre na loja com um segundo banco
-broker_privado.py   liga um RabbitMQ só nosso, se a máquina não tem um rodando
+broker.py           acha o RabbitMQ da loja ou, se nenhum responde, liga um
+broker_privado.py   o script e as variáveis do RabbitMQ que nós ligamos
 """
 
 from comum.pasta import python_digitado

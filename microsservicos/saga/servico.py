@@ -50,7 +50,7 @@ class Servico:
         self.banco = banco
 
     def dar_uma_volta(self, fila: FilaDeEventos) -> None:
-        """É o que `servir`, em mensageria/consumidor.py, repete até o programa morrer.
+        """É o que `servir`, em execucao/inicio.py, repete até o programa morrer.
 
         Pedidos sobrescreve este método, em caixa_de_saida.py, para também abrir as sagas.
         """
