@@ -5,6 +5,7 @@
 
 import sys
 import time
+from copy import copy
 from subprocess import Popen
 
 from pika import URLParameters
@@ -21,6 +22,7 @@ from mensageria.conexao import (
 )
 
 PRONTO = "rabbitmq: pronto"
+DE_OUTRO = "rabbitmq: usando o que responde em {onde}"
 MORREU = "rabbitmq: o RabbitMQ que liguei morreu"
 NAO_RESPONDEU = "rabbitmq: o RabbitMQ que liguei parou antes de responder"
 NAO_E_MEU = """Não fui eu que liguei esse RabbitMQ, então não posso matá-lo.
@@ -60,7 +62,7 @@ class Broker:
             time.sleep(0.2)
         conexao.close()
         self.pronto = True
-        dizer(PRONTO if self.nosso_no else f"rabbitmq: usando o que responde em {onde}")
+        dizer(PRONTO if self.nosso_no else DE_OUTRO.format(onde=onde))
 
     def pode_ligar(self) -> bool:
         """Diz se teríamos como ligar um nó, caso a porta ficasse livre."""
@@ -85,29 +87,33 @@ class Broker:
 
         Devolve False, uma vez só, quando uma tentativa de ligar deu errado.
         """
-        if not self.nosso_no:
-            return True
-        if self.nosso_no.poll() is not None:
-            self.desligar()
-            if not self.pronto:  # outro morreria do mesmo jeito
-                dizer(NAO_RESPONDEU, "vermelho")
-                return False
-            dizer(MORREU, "vermelho")
-            return self._tentar_ligar()
-        if not self.pronto and _responde([self.endereco]):
+        if self.nosso_no and self.nosso_no.poll() is not None:
+            return self._substituir_o_no()
+        if self.nosso_no and not self.pronto and _quem_responde([self.endereco]):
             self.pronto = True
             dizer(PRONTO)
         return True
 
     def matar_ou_ligar(self) -> None:
         """Mata o nosso nó ou, se ninguém responde nesta máquina, tenta ligar um."""
+        maquina, porta = self.endereco.host, self.endereco.port
         if self.nosso_no:
             dizer("rabbitmq morreu", "vermelho")  # antes de os serviços reclamarem
             self.desligar()
-        elif livre(self.endereco.host, self.endereco.port) and not _responde(self.enderecos):
+        elif livre(maquina, porta) and not _quem_responde(self.enderecos):
             self._tentar_ligar()
         else:
             dizer(NAO_E_MEU, "forte")
+
+    def _substituir_o_no(self) -> bool:
+        """Diz que o nosso nó morreu e arranja outro RabbitMQ. Se não dá, devolve False."""
+        self.desligar()
+        dizer(MORREU if self.pronto else NAO_RESPONDEU, "vermelho")
+        if onde := _quem_responde([self.endereco]):  # outro programa ligou um na mesma hora
+            dizer(DE_OUTRO.format(onde=onde))
+            return True
+        # Se o nó nem chegou a responder, não insistimos, porque o seguinte teria o mesmo problema.
+        return self.pronto and self._tentar_ligar()
 
     def _tentar_ligar(self) -> bool:
         """Inicia um nó, sem esperar por ele. Se não dá, diz por que e devolve False."""
@@ -120,10 +126,14 @@ class Broker:
         return True
 
 
-def _responde(enderecos: list[URLParameters]) -> bool:
+def _quem_responde(enderecos: list[URLParameters]) -> str:
+    """Faz uma tentativa rápida. Devolve a "máquina:porta" de quem respondeu, ou ""."""
+    com_pressa = [copy(endereco) for endereco in enderecos]
+    for endereco in com_pressa:
+        endereco.stack_timeout = 2  # segundos
     try:
-        conexao, _ = conectar(enderecos)
+        conexao, onde = conectar(com_pressa)
     except SemConexao:
-        return False
+        return ""
     conexao.close()
-    return True
+    return onde
