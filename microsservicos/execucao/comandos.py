@@ -6,7 +6,6 @@ Um comando é o arquivo e as opções, como ["microsservicos/servico_envio.py", 
 import sys
 from argparse import Namespace
 
-from comum.opcoes import QuemCai
 from comum.pasta import Pasta
 from comum.terminal import dizer
 from saga.coreografia import SERVICOS
@@ -22,23 +21,29 @@ def comando_do_servico(nome: str, opcoes: Namespace) -> list[str]:
     return comando
 
 
-def mostrar_os_comandos(loja: str, pasta: Pasta, opcoes: Namespace) -> dict[str, list[str]]:
-    """Mostra e devolve o comando do primeiro início de cada serviço, na ordem de SERVICOS.
+def primeiros_comandos(opcoes: Namespace) -> dict[str, list[str]]:
+    """Devolve {nome: o comando do primeiro início desse serviço}, na ordem de SERVICOS.
 
-    Fica de fora quem --falha deixa fora do ar desde o começo. loja: o nome dela.
+    Com --falha QUEM:QUANDO, o comando de quem vai cair leva essa opção. Sem o QUANDO, como em
+    --falha envio, o serviço fica de fora, porque está fora do ar desde o começo.
     """
+    comandos = {nome: comando_do_servico(nome, opcoes) for nome in SERVICOS}
+    if opcoes.falha and opcoes.falha.quando:
+        comandos[opcoes.falha.quem] += ["--falha", opcoes.falha.quando]
+    elif opcoes.falha:
+        del comandos[opcoes.falha.quem]
+    return comandos
+
+
+def mostrar_os_comandos(comandos: dict[str, list[str]], loja: str, pasta: Pasta) -> None:
+    """Mostra o que `primeiros_comandos` devolveu, e quem ficou de fora. loja: o nome dela."""
     nome_curto = min(SERVICOS, key=len)  # para a linha caber
     dizer(f"Inicio os serviços, em ordem. Cada um tem a sua fila, como {loja}.{nome_curto}:")
-    comandos = {}
     for nome in SERVICOS:
-        if opcoes.falha == QuemCai(nome, quando=""):  # como em --falha envio
+        if nome in comandos:
+            dizer(f"  {pasta.comando(*comandos[nome])}")
+        else:
             dizer(f"{nome} está fora do ar. Para ele voltar, digite {nome}", "vermelho")
-            continue
-        comandos[nome] = comando_do_servico(nome, opcoes)
-        if opcoes.falha and opcoes.falha.quem == nome:
-            comandos[nome] += ["--falha", opcoes.falha.quando]
-        dizer(f"  {pasta.comando(*comandos[nome])}")
-    return comandos
 
 
 def com_o_python(comando: list[str], pasta: Pasta) -> list[str]:
