@@ -11,6 +11,7 @@ LARGURA = 79  # no Windows, uma linha de 80 colunas já quebra
 POUCOS = 8  # até aqui, a tela mostra cada pedido; acima disso, só diz quantos são
 MORTO = 137  # o status que o shell mostra depois de um `kill -9`
 SEM_LEITOR = 141  # o status de quem escreve num pipe que ninguém mais lê
+COLA = "\N{NO-BREAK SPACE}"  # um espaço em que o textwrap não quebra a linha
 CORES = {"": "", "vermelho": "\033[1;31m", "verde": "\033[32m", "forte": "\033[1m"}
 
 
@@ -75,7 +76,7 @@ def morrer() -> NoReturn:
     os._exit(MORTO)
 
 
-def reais(centavos: int) -> str:
+def reais(centavos: float) -> str:
     """Formata um valor em centavos: 500000 vira "R$ 5.000,00"."""
     inteiros, _, fracao = f"{centavos / 100:,.2f}".partition(".")
     return f"R$ {inteiros.replace(',', '.')},{fracao}"
@@ -86,17 +87,27 @@ def abreviar(texto: str, largura: int = LARGURA) -> str:
     return texto if len(texto) <= largura else texto[: largura - 1] + "…"
 
 
-def quebrar_linha(texto: str) -> str:
-    """Devolve o texto em até três linhas da tela, com "…" no lugar do que não couber.
+def quebrar_linha(texto: str, recuo: str = "  ", linhas: int | None = 3) -> str:
+    """Devolve o texto em até tantas `linhas` da tela, com "…" no lugar do que não couber.
 
-    A quebra não parte um id, como p-1, nem um valor, como R$ 50,00.
+    Com linhas=None, nada fica de fora. recuo: o começo de cada linha, da segunda em diante.
+    A quebra não parte um id, como p-1, um valor, como R$ 50,00, nem o que passou por `colar`.
     """
-    cifrao_colado = "R$\N{NO-BREAK SPACE}"  # o textwrap não quebra a linha neste espaço
-    texto = texto.replace("R$ ", cifrao_colado)
     texto = textwrap.fill(
-        texto, LARGURA, subsequent_indent="  ", break_on_hyphens=False, max_lines=3, placeholder="…"
+        texto.replace("R$ ", f"R${COLA}"),
+        LARGURA,
+        subsequent_indent=recuo,
+        break_on_hyphens=False,
+        max_lines=linhas,
+        placeholder="…",
     )
-    return texto.replace(cifrao_colado, "R$ ")
+    return texto.replace(COLA, " ")
+
+
+def colar(trecho: str) -> str:
+    """Devolve o trecho de um jeito que `quebrar_linha` não parte, se ele cabe numa linha."""
+    cabe = len(f"    {trecho};") <= LARGURA  # contando um recuo e a pontuação
+    return trecho.replace(" ", COLA) if cabe else trecho
 
 
 def legivel(texto: str) -> str:

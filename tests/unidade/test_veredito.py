@@ -26,6 +26,8 @@ def bancos():
 
 SETE_LIVROS = """UPDATE reservas SET quantidade = 7;
     UPDATE produtos SET quantidade = 93 WHERE produto = 'livro'"""
+OUTRO_PRODUTO = """UPDATE reservas SET produto = 'livros';
+    UPDATE produtos SET produto = 'livros' WHERE produto = 'livro'"""
 BRUNO_PAGOU = """UPDATE lancamentos SET cliente = 'bruno';
     UPDATE clientes SET saldo = inicial - 10000 * (cliente = 'bruno')"""
 ESTORNO_SO_NO_PAPEL = "INSERT INTO lancamentos VALUES ('p-1', 'estorno', 'ana', {})"
@@ -36,6 +38,7 @@ ESTORNO_SO_NO_PAPEL = "INSERT INTO lancamentos VALUES ('p-1', 'estorno', 'ana', 
     [
         ("estoque", "UPDATE produtos SET quantidade = 2", "estoque FALHA"),
         ("estoque", SETE_LIVROS, "estoque FALHA: p-1 deveria ter 2 livros, e tem 7 livros"),
+        ("estoque", OUTRO_PRODUTO, "FALHA: p-1 deveria ter 2 livros, e tem 2 unidades de livros"),
         ("pagamentos", "UPDATE clientes SET saldo = inicial", "dinheiro FALHA: ana"),
         ("pagamentos", BRUNO_PAGOU, "dinheiro FALHA: p-1"),
         ("pagamentos", ESTORNO_SO_NO_PAPEL.format(10000), "dinheiro FALHA: ana"),
