@@ -76,7 +76,7 @@ def morrer() -> NoReturn:
     os._exit(MORTO)
 
 
-def reais(centavos: float) -> str:
+def reais(centavos: int) -> str:
     """Formata um valor em centavos: 500000 vira "R$ 5.000,00"."""
     inteiros, _, fracao = f"{centavos / 100:,.2f}".partition(".")
     return f"R$ {inteiros.replace(',', '.')},{fracao}"
