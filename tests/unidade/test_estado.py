@@ -1,20 +1,28 @@
 """Como a tela diz a prateleira, os saldos e o que cada banco guarda de um pedido."""
 
+from functools import partial
+
 import pytest
 
-from comum.estado import mostrar_a_loja, mostrar_pedidos
+from comum.estado import mostrar_a_loja, mostrar_pedidos, partes_de
 from comum.partes import unidades
-from programas import cabe_na_tela, compra
+from programas import cabe_na_tela, compra, exigir_nesta_ordem
+from simulacao import loja_2pc, loja_saga
 from simulacao.busca import Plano
 from simulacao.casos import Caso
-from simulacao.loja_2pc import CODIGO_REAL, Loja2PC
+
+LOJAS = {
+    "2pc": partial(loja_2pc.Loja2PC, loja_2pc.CODIGO_REAL),
+    "saga": partial(loja_saga.LojaSaga, loja_saga.CODIGO_REAL),
+}
+nas_duas = pytest.mark.parametrize("loja", LOJAS)
 
 
-def depois_de(pedido):
+def depois_de(pedido, loja="2pc"):
     """Devolve os bancos de uma loja que só recebeu este pedido, o p-1."""
-    loja = Loja2PC(CODIGO_REAL, Caso([pedido]))
-    loja.rodar(Plano())
-    return loja.bancos
+    simulada = LOJAS[loja](Caso([pedido]))
+    simulada.rodar(Plano())
+    return simulada.bancos
 
 
 def cadastrar(bancos, *nomes):
@@ -57,9 +65,41 @@ def test_abaixo_de_um_nome_desconhecido_vem_os_que_o_banco_tem(capsys, pedido, n
     assert abaixo_do_pedido(bancos, capsys)[1:] == [f"    {nomes}"]
 
 
+@nas_duas
+@pytest.mark.parametrize(
+    "estado, total, avisa",
+    [
+        ("concluido", 0, True),
+        ("concluido", 1, False),
+        ("cancelado", 0, False),
+        ("pendente", 0, False),
+    ],
+)
+def test_so_um_pedido_concluido_com_total_zero_foi_de_graca(capsys, loja, estado, total, avisa):
+    bancos = depois_de(compra(livro=2), loja)
+    bancos["pedidos"].execute("UPDATE pedidos SET estado = ?, total = ?", (estado, total))
+    assert ("PRECOS" in abaixo_do_pedido(bancos, capsys)[-1]) == avisa
+
+
+@pytest.mark.parametrize(
+    "sql, dito",
+    [
+        ("", "reservou e liberou"),
+        ("DELETE FROM respostas WHERE evento = 'p-1:estoque.reservado'", "sem reserva"),
+        ("DELETE FROM respostas WHERE evento = 'p-1:estoque.liberado'", "sem reserva"),
+        ("UPDATE respostas SET evento = 'p-1:estoque.liberado'", "sem reserva"),  # duas iguais
+        ("INSERT INTO reservas VALUES ('p-1', 'teclado', 1)", "reservou 1 teclado"),
+    ],
+)
+def test_estoque_so_reservou_e_liberou_se_anotou_as_duas_respostas_e_nao_guarda_nada(sql, dito):
+    bancos = depois_de(compra("bruno", teclado=1), "saga")  # Bruno não tem saldo
+    bancos["estoque"].executescript(sql)
+    assert partes_de(bancos, "p-1")["estoque"] == dito
+
+
 def test_a_linha_de_um_pedido_quebra_entre_dois_bancos(capsys):
     assert abaixo_do_pedido(depois_de(compra(notebook=2)), capsys) == [
-        "    Estoque: reservou 2 notebooks; Pagamentos: R$ 9.000,00 de ana;",
+        "    Estoque: baixa de 2 notebooks; Pagamentos: R$ 9.000,00 de ana;",
         "    Envio: um pacote",
     ]
 
@@ -86,10 +126,21 @@ def test_a_prateleira_e_os_saldos_quebram_entre_dois_itens(capsys):
     ]
 
 
-def test_a_prateleira_e_os_saldos_ocupam_ate_tres_linhas_cada(capsys):
-    bancos = depois_de(compra(livro=2))
-    cadastrar(bancos, *[f"rosa {numero}" for numero in range(40)])
+@nas_duas
+def test_a_prateleira_e_os_saldos_aparecem_inteiros(capsys, loja):
+    bancos = depois_de(compra(livro=2), loja)
+    nomes = [f"azaleia {numero}" for numero in range(10, 30)]
+    cadastrar(bancos, *nomes)
     mostrar_a_loja(bancos, terminados=[])
     tela = capsys.readouterr().out
     assert cabe_na_tela(tela)
-    assert [linha.endswith("…") for linha in tela.splitlines()] == [False, False, True] * 2
+    exigir_nesta_ordem(tela, *nomes, "98 livros", "10 teclados", "Saldos", *nomes, "carla")
+
+
+@nas_duas
+@pytest.mark.parametrize("saldo", ["1500.05", "499.90"])
+def test_um_saldo_com_casas_decimais_e_dito_em_centavos(capsys, loja, saldo):
+    bancos = depois_de(compra(livro=2), loja)
+    bancos["pagamentos"].execute(f"INSERT INTO clientes VALUES ('dora', {saldo}, {saldo})")
+    mostrar_a_loja(bancos, terminados=[])
+    assert f"dora {saldo} centavos" in capsys.readouterr().out
